@@ -4,7 +4,7 @@ import io.matriarch.protocol.Require;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Writes elements one after the other. What is text stays text, and what is opened is closed. */
+/** Builds HTML or SVG, escaping text and keeping track of open elements. */
 public final class Markup {
 
     private final StringBuilder out = new StringBuilder(64 * 1024);
@@ -47,7 +47,7 @@ public final class Markup {
         return this;
     }
 
-    /** A style sheet or a script of our own, neither of which has anything to escape in it. */
+    /** Embeds a style sheet or script, which must contain nothing that needs escaping. */
     public Markup source(String tag, String source) {
         Require.that(source.indexOf('<') < 0 && source.indexOf('&') < 0, "an embedded %s contains '<' or '&'", tag);
         start(tag);

@@ -12,22 +12,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Runs the trials of many seeds here and, at the same time, in another JVM, and compares what happened. */
+/** Runs a range of seeds in this JVM and in a second one at the same time, and compares their traces. */
 public final class DeterminismCheck {
 
     private final OtherJvm other;
 
-    /** A check against {@code other}, which prints what {@link Dictation} says. */
     public DeterminismCheck(OtherJvm other) {
         this.other = other;
     }
 
     /**
-     * Runs them all twice.
+     * Runs each seed in both JVMs.
      *
      * @param trials in {@link History.Precision#WORDS}
      * @param arguments by which the other JVM prints the digests of the same seeds
-     * @param listener hears of the trials that are run here
+     * @param listener receives the trials of this JVM
      * @return seeds whose histories differ, in their order
      * @throws IOException when the other JVM cannot be started or fails
      */
@@ -53,10 +52,9 @@ public final class DeterminismCheck {
     }
 
     /**
-     * Looks for the first happening in which the two histories of a seed differ. It may find none when chance, and not the seed, made
-     * the difference.
+     * Finds the first event in which two traces of a seed differ. An intermittent difference may not occur again.
      *
-     * @param arguments by which the other JVM prints what happens in that trial
+     * @param arguments make the second JVM print that trial's events
      */
     public Optional<Difference> explain(
             TrialRunner runner, TrialSettings settings, FaultPlan plan, long seed, List<String> arguments)

@@ -8,7 +8,7 @@ import io.matriarch.simulator.trial.TrialSettings;
 import io.matriarch.simulator.trial.Trials;
 import java.io.PrintWriter;
 
-/** What the other JVM says, line by line, on its standard output. */
+/** The lines that the second JVM prints on its standard output. */
 public final class Dictation {
 
     static final String HAPPENING = "happening ";

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The first happening in which two histories differ.
+ * The first event in which two traces differ.
  *
  * @param number from 1
  * @param before the last that they have in common

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A trial's history in short.
+ * The digest of a trial's trace.
  *
- * @param value of every word of it
- * @param happenings how many things happened
+ * @param value computed from the full text of each event
+ * @param happenings the number of events
  */
 public record Digest(long seed, long value, long happenings) {
 
@@ -35,7 +35,6 @@ public record Digest(long seed, long value, long happenings) {
                 : Optional.empty();
     }
 
-    /** For people: the digest and how many things happened. */
     @Override
     public String toString() {
         return "%s after %d trace events".formatted(HexFormat.of().toHexDigits(value), happenings);

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The other JVM as a process of its own: the same Java and class path as this one. Its identity hashes and the order of its unordered
- * sets are others, and so are its addresses.
+ * Starts the second JVM with the same Java and class path. Its identity hashes, addresses and the order of unordered
+ * sets differ from this one's.
  */
 public final class JvmProcess implements OtherJvm {
 
@@ -52,7 +52,7 @@ public final class JvmProcess implements OtherJvm {
                 errors);
     }
 
-    /** Prints into files: a pipe that nobody reads would hold it up. */
+    /** Output goes to files, because an unread pipe would block the process. */
     private record Running(Process process, Path output, Path errors) implements Run {
 
         @Override

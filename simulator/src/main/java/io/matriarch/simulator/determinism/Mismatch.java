@@ -3,9 +3,9 @@ package io.matriarch.simulator.determinism;
 import java.util.Optional;
 
 /**
- * A seed that meant two things.
+ * A seed whose traces differ.
  *
- * @param there empty when the other JVM did not speak of it
+ * @param there empty if the second JVM printed no digest for it
  */
 public record Mismatch(Digest here, Optional<Digest> there) {
 
@@ -13,7 +13,6 @@ public record Mismatch(Digest here, Optional<Digest> there) {
         return here.seed();
     }
 
-    /** Both, for people. */
     public String sentence() {
         return "seed %d: here %s, there %s"
                 .formatted(seed(), here, there.map(Digest::toString).orElse("nothing"));

@@ -16,7 +16,7 @@ public interface OtherJvm {
         /**
          * What it has printed, once it has ended.
          *
-         * @throws IOException when it ended with anything but 0, with the end of what it had to say
+         * @throws IOException if its exit code is not 0; includes the last lines of its error output
          */
         List<String> lines() throws IOException, InterruptedException;
 

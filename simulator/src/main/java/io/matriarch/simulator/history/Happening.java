@@ -24,10 +24,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Something that happened in the world, as an all-knowing observer sees it. */
+/**
+ * One event of a trial, as an observer of the whole simulation sees it. The simple names of the records appear in
+ * traces.
+ */
 public sealed interface Happening {
 
-    /** Stands where an orchestrator is named, for what comes from an agent that holds the decider key. */
+    /** Takes the place of an orchestrator's name when an agent holds the decider key. */
     String AGENTS = "agents";
 
     // Clients
@@ -49,30 +52,30 @@ public sealed interface Happening {
         }
     }
 
-    /** A write was refused, or found nobody: it is not committed. */
+    /** A write was refused or found no primary, so it is not committed. */
     record WriteFailed(long write, String why, long sentNanos) implements Happening {}
 
-    /** The connection broke or the client gave up waiting: committed or not. */
+    /** The connection broke or the client timed out; the write may be committed. */
     record WriteUnknown(long write, String why, long sentNanos) implements Happening {}
 
-    /** From now on clients reach {@code leader} when they want to write; empty when nobody. */
+    /** Clients send their writes to {@code leader} from here on; empty if they find no primary. */
     record Routed(Optional<InstanceId> leader) implements Happening {}
 
     // PostgreSQL
 
     /**
-     * It would acknowledge a write from now on.
+     * The server can acknowledge writes.
      *
      * @param parent the timeline that {@code timeline} forked off at {@code forkedAt}; itself on the first
      */
     record BecameWritable(InstanceId instance, Timeline timeline, Timeline parent, Lsn forkedAt) implements Happening {}
 
-    /** It would no more. */
+    /** The server can no longer acknowledge writes. */
     record CeasedToBeWritable(InstanceId instance, String why) implements Happening {
         public static final String FROZEN = "frozen by the watchdog process";
     }
 
-    /** Processes ended, of themselves or not. */
+    /** PostgreSQL exited or was killed. */
     record ServerEnded(InstanceId instance, String why) implements Happening {}
 
     /** A standby streams from {@code upstream}, under that {@code application_name}. */
@@ -80,17 +83,17 @@ public sealed interface Happening {
 
     record StreamingEnded(InstanceId instance, String why) implements Happening {}
 
-    /** WAL that was there is not any more: a rewind, a crash that lost what was not synced. */
+    /** A rewind removed WAL, or a crash lost WAL that was not flushed. */
     record WalDiscarded(InstanceId instance, Timeline timeline, Lsn from, Lsn to, boolean quarantined)
             implements Happening {}
 
     /**
-     * A standby asks {@code upstream} for WAL after its own, which is of another fork with the same number. PostgreSQL compares numbers and
-     * would write that over what it has.
+     * A standby requests WAL from {@code upstream} on a different timeline with the same number. PostgreSQL compares
+     * only numbers, and would overwrite the standby's WAL.
      */
     record ForksMixed(InstanceId instance, InstanceId upstream, Timeline timeline) implements Happening {}
 
-    /** The data directory was replaced, created or deleted. {@code keptOld}: what was there before lies beside it. */
+    /** The data directory was replaced, created or deleted. With {@code keptOld} the previous one is kept beside it. */
     record DataReplaced(InstanceId instance, String how, boolean keptOld) implements Happening {}
 
     /**
@@ -100,10 +103,10 @@ public sealed interface Happening {
      */
     record WalLost(InstanceId instance, Timeline timeline, Lsn from, Lsn to, boolean traceless) implements Happening {}
 
-    /** What a replacement had left was deleted. */
+    /** The old data directory that a replacement had kept was deleted. */
     record LeftoverDeleted(InstanceId instance, boolean replacementStreams) implements Happening {}
 
-    /** A primary was brought up to date, and by now has replication slots of these names that keep WAL. */
+    /** The replication slots that retain WAL on a primary after its agent has updated them. */
     record WalKept(InstanceId instance, List<String> slots) implements Happening {}
 
     // Agents
@@ -116,25 +119,26 @@ public sealed interface Happening {
     record PledgeSaved(InstanceId instance, Pledge pledge) implements Happening {}
 
     /**
-     * A canary that its agent has committed came back: as many standbys have it as were asked for under the names of {@code epoch}.
+     * A heartbeat write was acknowledged by the required number of synchronous standbys, under their names of {@code
+     * epoch}.
      *
      * @param sentNanos when it was sent
      */
     record CanaryAcknowledged(InstanceId instance, Epoch epoch, long sentNanos) implements Happening {}
 
-    /** A leader asks the other members to let it go on without etcd, or withdraws that; or {@code by} consents to it. */
+    /** A primary sends or withdraws a failsafe request, or the member {@code by} acknowledges one. */
     record AppealTold(InstanceId by, Appeal appeal) implements Happening {}
 
-    /** An agent lets its server accept writes for so much longer than it was given. */
+    /** An agent has set a write deadline that is later, by this much, than it was granted. */
     record DeadlineUnproven(InstanceId instance, Duration by) implements Happening {}
 
-    /** An agent sets about what gives writes, and no deadman guards the server. */
+    /** An agent is about to enable writes without a watchdog process. */
     record WritesUnguarded(InstanceId instance) implements Happening {}
 
-    /** An agent has found something to do so often within a second. */
+    /** An agent took this many steps within one second. */
     record AgentRestless(InstanceId instance, int steps) implements Happening {}
 
-    /** Somebody kills PostgreSQL: the agent, its watch, the deadman, or the orchestrator over SSH. */
+    /** PostgreSQL is killed by the agent, its watch, the watchdog process, or the orchestrator over SSH. */
     record KillOrdered(InstanceId instance, String by) implements Happening {}
 
     record AgentStarted(InstanceId instance) implements Happening {}
@@ -149,10 +153,10 @@ public sealed interface Happening {
 
     record DeadmanKilled(InstanceId instance) implements Happening {}
 
-    /** Its agent, or the next one, has started another. */
+    /** An agent has started a new watchdog process. */
     record DeadmanReplaced(InstanceId instance) implements Happening {}
 
-    /** The watchdog process was told to rest beside a running primary, or has a deadline again. */
+    /** The write deadline of a running primary was waived, or set again. */
     record DeadlineWaived(InstanceId instance, boolean waived) implements Happening {}
 
     /** A wait for standbys has ended after seconds. */
@@ -163,7 +167,7 @@ public sealed interface Happening {
     record KeyTaken(String holder, Epoch epoch, long revision) implements Happening {}
 
     record KeyGone(String holder, String why, long revision) implements Happening {
-        /** Somebody has deleted it: the lease of who held it goes on. */
+        /** The key was deleted manually, and its holder's lease is still valid. */
         public static final String BY_HAND = "deleted by hand";
 
         public boolean isByHand() {
@@ -171,12 +175,15 @@ public sealed interface Happening {
         }
     }
 
-    /** Whose acknowledgements a leader may count. */
+    /** etcd has recorded the synchronous standby sets. */
     record StandbysRecorded(StandbyRecord record, long revision) implements Happening {}
 
     record EpochRecorded(Epoch epoch, String by, long revision) implements Happening {}
 
-    /** The key {@code written} was written, and would have been although somebody had written {@code changed} since the writer last looked. */
+    /**
+     * The transaction that wrote {@code written} would also have succeeded after a concurrent change of {@code
+     * changed}.
+     */
     record ChangeOverlooked(String written, String changed) implements Happening {}
 
     /** The decider key was written, or is gone. */
@@ -199,7 +206,7 @@ public sealed interface Happening {
 
     record OrchestratorEnded(String orchestrator, String why) implements Happening {}
 
-    /** The cluster's actor begins anew there, and has heard nothing yet. */
+    /** The cluster's actor has restarted on that orchestrator, and has no reports yet. */
     record JournalRead(String orchestrator) implements Happening {}
 
     /** An event is in the journal. {@code writer} is one incarnation of the cluster's actor. */
@@ -219,14 +226,14 @@ public sealed interface Happening {
     /** A report reached an orchestrator. */
     record Heard(String orchestrator, AgentReport report) implements Happening {}
 
-    /** An orchestrator sets about connecting to a host. */
+    /** An orchestrator starts to connect to a host. */
     record LinkSought(String orchestrator, InstanceId instance) implements Happening {}
 
     record FenceBegun(String orchestrator, InstanceId instance) implements Happening {}
 
     record FenceEnded(String orchestrator, InstanceId instance, FenceOutcome outcome) implements Happening {}
 
-    /** Somebody wants this of the cluster. What is given as a command after that is what the product has made of it. */
+    /** The operator declares these bounds. The command that follows holds the product's reading of them. */
     record BoundsDeclared(Bounds bounds) implements Happening {}
 
     /** An operator has given a command. */
@@ -237,10 +244,10 @@ public sealed interface Happening {
 
     // The trial
 
-    /** The cluster was whole for the first time. */
+    /** The cluster is healthy for the first time. */
     record Built() implements Happening {}
 
-    /** {@code on} is whom it hits: nodes, or other hosts. */
+    /** {@code on} names the affected hosts. */
     record FaultBegan(PlannedFault fault, String on) implements Happening {
 
         /** Whether the data of {@code instance} is gone with that. */
@@ -251,7 +258,7 @@ public sealed interface Happening {
 
     record FaultEnded(PlannedFault fault, String on) implements Happening {}
 
-    /** All faults are over; from now on everything has to come right by itself. */
+    /** All faults have ended, and the cluster has to recover by itself. */
     record Healed() implements Happening {}
 
     record TrialEnded() implements Happening {}

@@ -4,20 +4,21 @@ import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes down what happens, tells whoever listens, and sums it up in a digest: two runs of a trial are the same if theirs are. */
+/**
+ * Passes each event of a trial to its listeners and folds it into a digest. Two runs are the same if their digests are.
+ */
 public final class History {
 
-    /** Hears of everything, in order, at the moment it happens. */
+    /** Receives every event in order, when it occurs. */
     @FunctionalInterface
     public interface Listener {
         void on(long atNanos, Happening happening);
     }
 
-    /** How much goes into the digest. */
     public enum Precision {
-        /** When something of which kind happened: fast. */
+        /** The time and type of each event; fast. */
         MOMENTS,
-        /** Every word of it. */
+        /** The full text of each event. */
         WORDS
     }
 
@@ -36,14 +37,14 @@ public final class History {
         listeners.add(listener);
     }
 
-    /** Something has just happened. */
+    /** Records an event at the current virtual time. */
     public void note(Happening happening) {
         var now = time.nowNanos();
         length++;
         fold(now);
         fold(
                 switch (precision) {
-                    // The class keeps its name, and the name its hash.
+                    // The hash of a class name is the same in every JVM.
                     case MOMENTS -> happening.getClass().getName().hashCode();
                     case WORDS -> textHash(happening.toString());
                 });
@@ -52,17 +53,16 @@ public final class History {
         }
     }
 
-    /** How much goes into the digest. */
     public Precision precision() {
         return precision;
     }
 
-    /** Of all that has happened so far, and when. */
+    /** Covers all events so far and their times. */
     public long digest() {
         return digest;
     }
 
-    /** How many things have happened so far. */
+    /** The number of events so far. */
     public long length() {
         return length;
     }

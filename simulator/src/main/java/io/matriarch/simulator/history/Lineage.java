@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which history of WAL grew out of which. Timelines alone do not tell: two servers that are promoted without knowing of each other
- * choose the same number, so a branch is what one server began when it became writable.
+ * The tree of timelines. Numbers alone are ambiguous, because two servers that are promoted independently choose the
+ * same one. So a branch is identified by the server that started it.
  */
 public final class Lineage {
 
@@ -25,7 +25,7 @@ public final class Lineage {
     /** Further than any WAL. */
     private static final Lsn EVERYTHING = new Lsn(-1);
 
-    /** What one server began to write. */
+    /** The timeline that one server started. */
     public static final class Branch {
         private final Timeline timeline;
         private final InstanceId beganBy;
@@ -52,7 +52,10 @@ public final class Lineage {
             return forkedAt;
         }
 
-        /** Up to where this branch has the WAL of {@code other}: all of its own, to the earliest fork from an ancestor on, nothing of others. */
+        /**
+         * How far this branch contains the WAL of {@code other}: all of its own, up to the earliest fork for an
+         * ancestor, and nothing otherwise.
+         */
         public Lsn sharesUpTo(Branch other) {
             if (this == other) {
                 return EVERYTHING;
@@ -68,7 +71,6 @@ public final class Lineage {
         }
     }
 
-    /** Takes notice of what concerns it. */
     public void on(Happening happening) {
         if (happening instanceof Happening.BecameWritable became) {
             onWritable(became);
@@ -95,7 +97,7 @@ public final class Lineage {
         main = own;
     }
 
-    /** The branch it followed, or that one's ancestor; else the youngest of that number. */
+    /** The branch that it followed or an ancestor of that; otherwise the newest with that number. */
     private @Nullable Branch parentOf(Happening.BecameWritable became) {
         for (var branch = followed.get(became.instance()); branch != null; branch = branch.parent) {
             if (branch.timeline.equals(became.parent())) {
@@ -115,7 +117,7 @@ public final class Lineage {
         return Collections.unmodifiableList(branches);
     }
 
-    /** What the server that became writable last writes. */
+    /** The branch of the server that became writable last. */
     public Optional<Branch> main() {
         return Optional.ofNullable(main);
     }

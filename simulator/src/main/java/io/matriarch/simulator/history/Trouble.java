@@ -4,9 +4,9 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 
 /**
- * A fault as it was carried out.
+ * A fault that was injected.
  *
- * @param on whom it hit: names, with anything but letters, digits and hyphens between them
+ * @param on the names of the affected hosts, separated by anything but letters, digits and hyphens
  * @param endedNanos {@link Long#MAX_VALUE} while it lasts
  */
 public record Trouble(Fault fault, String on, long beganNanos, long endedNanos) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Which faults and which commands there have been so far. */
+/** The faults and operator commands of a trial so far. */
 public final class Troubles {
 
     private final List<Trouble> all = new ArrayList<>();
@@ -16,7 +16,6 @@ public final class Troubles {
     /** A command that an operator gave. */
     public record Order(ClusterCommand command, long atNanos) {}
 
-    /** Takes notice of what concerns it. */
     public void on(long atNanos, Happening happening) {
         if (happening instanceof Happening.FaultBegan(var fault, var on)) {
             var momentary = fault.lasts().isZero();

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An agent that ends is started again at once by the orchestrator that was in touch with it, if nothing stands between them: without one a
- * leader loses its lease. What had kept them apart before does not matter any more.
+ * An orchestrator that was connected to an agent restarts it promptly after it exits, if the host is reachable;
+ * otherwise a primary would lose its lease. Earlier connection failures must not delay that.
  */
 final class AgentsAreNeverMissing implements Checker {
 

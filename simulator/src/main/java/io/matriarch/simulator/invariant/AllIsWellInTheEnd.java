@@ -32,18 +32,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Once all is healed and the cluster has been whole for a while without a stir, it stays like that, and nothing is left of what went wrong:
- * <ul>
- *   <li>nothing happens any more but that clients write, agents report and standbys look through their slots: whatever else does has no reason;
- *   <li>agents report as often as somebody has to hear that they live, and not over and over; nor are they told the same over and over;
- *   <li>by the journal the leader is on the timeline that it writes, every other instance has joined, nobody suffers and nobody waits for
- *       anything;
- *   <li>whoever lists the cluster sees a leader that runs and others that stream, all in one epoch, and nothing to note but that parameters
- *       wait for a restart, or that it is paused; the leader of a standby cluster streams as well, and it is noted from where;
- *   <li>no standby keeps the data that its copy has replaced;
- *   <li>everyone has a replication slot for every other member and for nobody else, so that whoever leads next keeps WAL for all; and none
- *       keeps WAL for somebody who does not stream from it, for that would fill the disk;
- *   <li>in quorum mode {@code pg_sync_node_count} or half of all others, rounded up, acknowledge each write, and nobody by a former rule.
+ * After all faults have ended and the cluster has been healthy and idle for a while, it stays so: <ul>
+ * <li>nothing happens except client writes, agent reports and the standbys' slot checks;
+ * <li>agents report often enough to be seen alive, and neither they nor the orchestrator repeat messages needlessly;
+ * <li>the journal has the primary's real timeline, all instances joined, no health condition and no blocked failover;
+ * <li>{@code list} shows a running primary and streaming replicas in one epoch, with no note except a pending restart or
+ *     a pause; a standby leader streams too, and its upstream is noted;
+ * <li>no standby keeps the data directory that its clone replaced;
+ * <li>each member has a replication slot for exactly the other members, and no inactive slot retains WAL;
+ * <li>in quorum mode {@code pg_sync_node_count}, or half of the standbys rounded up, acknowledge each write, and no
+ *     former synchronous set is in force.
  * </ul>
  */
 final class AllIsWellInTheEnd implements Checker {
@@ -53,7 +51,7 @@ final class AllIsWellInTheEnd implements Checker {
     /** A minute by a clock that may have run twice as fast. */
     private static final long SLOTS_NANOS = Duration.ofSeconds(28).toNanos();
 
-    /** TCP sends again what was lost, at intervals that double up to this. */
+    /** The longest interval between TCP retransmissions. */
     private static final long LATEST_WORD_NANOS = Duration.ofSeconds(60).toNanos();
 
     private static final long ADMISSION_NANOS = Duration.ofSeconds(65).toNanos();
@@ -134,8 +132,8 @@ final class AllIsWellInTheEnd implements Checker {
     }
 
     /**
-     * What an orchestrator declared over a connection that it gave up long ago arrives once the network has let it through: then the agent wants
-     * to hear anew what is declared.
+     * A configuration sent over a long-abandoned connection can arrive after a network fault. The agent then asks for
+     * the current one.
      */
     private boolean isForALateWord(long atNanos, Happening happening) {
         return happening instanceof Happening.LinkSought
@@ -156,8 +154,8 @@ final class AllIsWellInTheEnd implements Checker {
     }
 
     /**
-     * Whether more is new than that it takes no leader key for some seconds: what a leader had asked while etcd was away may have lain in
-     * the network for long.
+     * Ignores a change of only the failsafe acknowledgement, because a failsafe request can be delayed in the network
+     * for long.
      */
     private boolean isNews(Happening.PledgeSaved saved) {
         var lasting = saved.pledge().abstainingNoMore();
@@ -227,7 +225,7 @@ final class AllIsWellInTheEnd implements Checker {
         }
     }
 
-    /** Whoever is compared with the leader is compared with that. A standby cluster's is its upstream's. */
+    /** Standbys are compared with the primary's recorded timeline. A standby cluster has its upstream's. */
     private void ofTheTimeline(Leadership leader, Truth truth, List<String> complaints) {
         truth.timeline(leader.instance())
                 .filter(own -> scene.outside().isEmpty() && !own.equals(leader.timeline()))
@@ -293,7 +291,7 @@ final class AllIsWellInTheEnd implements Checker {
         }
     }
 
-    /** Whether a standby has begun to look through its slots so lately that the list may show it. */
+    /** Whether a standby began its slot check so recently that {@code list} may show it. */
     private boolean isAtItsSlots(long atNanos, InstanceId instance) {
         return !scene.isWritable(instance)
                 && atNanos - slotsSeenTo.getOrDefault(instance, 0L)

@@ -80,7 +80,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All checkers of one trial: listen with it, end it, and ask what came of it. */
+/** All checkers of one trial. Feed it the trial's events, call {@link #end}, then read the results. */
 public final class Checkers implements History.Listener {
 
     /** These hold whatever an operator does, and whatever happens to another cluster. */
@@ -119,7 +119,10 @@ public final class Checkers implements History.Listener {
     private Checker[] ofWrites;
     private Checker[] ofLocalWrites;
     private Checker[] ofReports;
-    /** Those that see the journal as it is written, where the others see the agents' decisions when etcd has them. */
+    /**
+     * These see the journal in the order in which it is written. The others see an agent's decision when etcd commits
+     * it.
+     */
     private List<Checker> ofJournal;
 
     private final History.Listener inOrder = new DecisionOrder(this::judge);
@@ -179,7 +182,7 @@ public final class Checkers implements History.Listener {
                 || checker instanceof CommitsGoOnWithoutStandbys;
     }
 
-    /** Those that have to know what nobody outside sees. */
+    /** The checkers that need internal state, which only the simulator has. */
     private Stream<Checker> omniscient(Bounds bounds, Disks disks, Windows windows) {
         return Stream.of(
                 new LeaseAndEpochMoveForward(scene, vouches, revocations, verdicts),
@@ -242,9 +245,9 @@ public final class Checkers implements History.Listener {
      * One checker for each {@link Invariant}.
      *
      * @param bounds declared for the cluster under test
-     * @param disks asked while the trial goes on, between two things that happen
-     * @param usual whether settings and times are those by which it is known what a fault costs
-     * @param sink hears of every violation, at the latest when the trial ends
+     * @param disks queried between events during the trial
+     * @param usual whether settings and latencies are the defaults, for which each fault's outage is known
+     * @param sink receives every violation, at the latest when the trial ends
      */
     public static Checkers all(Bounds bounds, Disks disks, boolean usual, Consumer<Violation> sink) {
         return new Checkers(bounds, disks, usual, false, sink);
@@ -256,10 +259,10 @@ public final class Checkers implements History.Listener {
     }
 
     /**
-     * Those that can judge by what clients see and the journal says, all that can be known of a real cluster from outside.
+     * The checkers that need only client results and the journal, which is all that a real cluster shows.
      *
      * @param bounds declared for the cluster under test
-     * @param sink hears of every violation, at the latest when the trial ends
+     * @param sink receives every violation, at the latest when the trial ends
      */
     public static Checkers fromOutside(Bounds bounds, Consumer<Violation> sink) {
         return new Checkers(bounds, null, false, false, sink);
@@ -307,7 +310,7 @@ public final class Checkers implements History.Listener {
         return stalls.disruptions();
     }
 
-    /** What the journal said before the trial began: nobody is judged by it. */
+    /** Loads the journal from before the trial, without checking it. */
     public void recall(List<EventPersisted> earlier) {
         earlier.forEach(event -> scene.on(0, event));
     }
@@ -363,7 +366,7 @@ public final class Checkers implements History.Listener {
         }
     }
 
-    /** The trial is over, as of the last thing that happened in it. */
+    /** Ends the trial at the time of its last event. */
     public void end(Truth truth) {
         for (var checker : all) {
             checker.end(nowNanos, truth);
@@ -382,7 +385,7 @@ public final class Checkers implements History.Listener {
         return consent.map(NoLossWithoutConsent::losses).orElseGet(losses::losses);
     }
 
-    /** How often a window that the design admits was open, by the number of the invariant and the reason. */
+    /** How often each exemption was used, by invariant number and reason. */
     public SortedMap<String, Integer> excused() {
         return verdicts.excused();
     }

@@ -13,11 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * After healing the cluster converges: at the end of a trial exactly one server is writable, it holds the leader key and leads by the
- * journal, clients get their writes through to it, and every other streams from it on its timeline. A trial has to leave
- * {@link #PATIENCE} after healing for this to be asked.
+ * At the end of a trial exactly one server is writable. It holds the leader key, is the primary in the journal and
+ * acknowledges writes, and all others stream from it on its timeline. This is checked only if {@link #PATIENCE} has
+ * passed since the faults ended.
  *
- * <p>In a standby cluster none is writable, and who holds the leader key streams from outside.
+ * <p>In a standby cluster no server is writable, and the holder of the leader key streams from the upstream.
  */
 final class ConvergesAfterHealing implements Checker {
 
@@ -94,7 +94,7 @@ final class ConvergesAfterHealing implements Checker {
         return complaints;
     }
 
-    /** Whether all go by {@code leader}. */
+    /** What keeps the journal or any instance from following {@code leader}. */
     private static List<String> ofFollowers(InstanceId leader, Truth truth) {
         var complaints = new ArrayList<String>();
         var view = truth.view();
@@ -128,7 +128,7 @@ final class ConvergesAfterHealing implements Checker {
                         .formatted(instance, truth.timeline(instance), primary, truth.timeline(primary)));
     }
 
-    /** By way of whom it is declared to stream. */
+    /** The instance's declared {@code replicatefrom}. */
     private static Optional<InstanceId> relay(InstanceId instance, Truth truth) {
         return truth.view()
                 .flatMap(view -> view.state().instance(instance))

@@ -22,12 +22,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * What somebody declares is what the cluster goes by:
- * <ul>
- *   <li>the journal and the agents are told {@code pg_rto} and {@code pg_rpo} as they were declared;
- *   <li>the times of the lease, and all others, follow from {@code pg_rto} as {@link Terms} say;
- *   <li>a leader waits for standbys where {@code pg_rpo} is 0, and only there, and its standbys know; in a standby cluster it has nothing to wait with;
- *   <li>nobody is counted who is tagged {@code nosync}.
+ * The declared settings take effect: <ul>
+ * <li>the journal and the agents get {@code pg_rto} and {@code pg_rpo} as declared;
+ * <li>all timeouts follow from {@code pg_rto} as {@link Terms} computes them;
+ * <li>a primary waits for standbys exactly when {@code pg_rpo} is 0, except in a standby cluster, and its standbys know;
+ * <li>no instance tagged {@code nosync} is synchronous.
  * </ul>
  */
 final class DeclarationsAreHeeded implements Checker {
@@ -35,7 +34,7 @@ final class DeclarationsAreHeeded implements Checker {
     private final Scene scene;
     private final Verdicts verdicts;
 
-    /** All so far: what was declared before may still be under way. */
+    /** All declarations so far, because an earlier one may still be on its way. */
     private final Set<Bounds> declared = new LinkedHashSet<>();
 
     DeclarationsAreHeeded(Scene scene, Verdicts verdicts) {
@@ -88,7 +87,7 @@ final class DeclarationsAreHeeded implements Checker {
         }
     }
 
-    /** Of an epoch before a promotion somebody may speak who has not heard of that, or who has given it up. */
+    /** Ignores epochs before a standby cluster's promotion: the sender may not know of it, or may have aborted it. */
     private void judge(long atNanos, InstanceId instance, Assignment assignment) {
         if (assignment.epoch().isBefore(scene.promotedIn())) {
             return;

@@ -10,18 +10,18 @@ public interface Disks {
 
     /** What an instance has of some WAL. */
     enum Share {
-        /** All of it, whatever happens to its machine. */
+        /** All of it, flushed. */
         ALL,
         /** Less. */
         LESS,
-        /** No data at all, so that it cannot say how far it is. */
+        /** No data directory, so it cannot report a position. */
         NO_DATA
     }
 
     /** What {@code instance} has of the WAL that {@code writer} wrote on {@code timeline}, up to {@code end}. */
     Share share(InstanceId instance, InstanceId writer, Timeline timeline, Lsn end);
 
-    /** Where the WAL of {@code instance} ends that no loss of power takes from it; 0 when it has no data. */
+    /** The end of the flushed WAL of {@code instance}; 0 if it has no data. */
     Lsn end(InstanceId instance);
 
     /** Which instances can read, whenever that is asked, what {@code writer} has just written up to {@code end}. */

@@ -19,22 +19,22 @@ import io.matriarch.simulator.invariant.internal.scene.Scene;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 
-/** While a leader is suspected for long and nobody replaces it, whoever reads the journal learns there what is waited for. */
+/** If a primary is suspected for long without a failover, the journal records the reason. */
 final class InactionIsExplained implements Checker {
 
-    /** What lasts for some seconds is news. */
+    /** A wait of a few seconds has to be recorded. */
     private static final long SAID_NANOS = Duration.ofSeconds(7).toNanos();
 
-    /** An orchestrator that begins after another hears everybody first, and finds out what it may write. */
+    /** An orchestrator that takes over first collects reports and checks that it may write. */
     private static final long RECOVERED_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** At the most a leader that an operator has had restarted is waited for so long. */
+    /** The longest wait for a primary that an operator has restarted. */
     private static final long RESTARTED_NANOS = Duration.ofSeconds(15).toNanos();
 
     private final Scene scene;
     private final Verdicts verdicts;
 
-    /** Since when a reason is owed; {@link Scene#NEVER} when none is. */
+    /** Since when a reason is due; {@link Scene#NEVER} if none is. */
     private long owedSinceNanos = Scene.NEVER;
 
     InactionIsExplained(Scene scene, Verdicts verdicts) {
@@ -75,7 +75,7 @@ final class InactionIsExplained implements Checker {
         }
     }
 
-    /** An operator wanted that, and it has been in the journal since it began. */
+    /** The journal already shows an operator's restart as a task. */
     private boolean isBeingRestarted(InstanceId leader) {
         return scene.journal()
                 .flatMap(state -> state.instance(leader))
@@ -84,7 +84,7 @@ final class InactionIsExplained implements Checker {
                 .isPresent();
     }
 
-    /** An operator's: the journal says what is done with it. */
+    /** An operator's task on the primary is a recorded reason. */
     private boolean isWorkOnTheLeader(ClusterEvent event) {
         return event instanceof InstanceTaskStarted started
                 && scene.journal()

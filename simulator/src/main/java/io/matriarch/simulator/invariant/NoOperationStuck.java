@@ -29,9 +29,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * No operation is stuck for ever: when a trial ends, no change of leader, no suspicion, no rollout and no work on an instance has been open for
- * longer than {@link #PATIENCE} since all was healed; and every command was answered, unless the orchestrator that had it died or
- * its journal failed. Whether a work has ended is read from the events: who has forgotten it says nothing of it any more.
+ * At the end of a trial no change of primary, suspicion, rollout or task has been open for longer than {@link
+ * #PATIENCE} since the faults ended. Every command was answered, unless its orchestrator died or its journal failed.
+ * Tasks are tracked from the events, because a state that has lost one would not show it.
  */
 final class NoOperationStuck implements Checker {
 
@@ -45,7 +45,7 @@ final class NoOperationStuck implements Checker {
     private long suspicionSince;
     private long rolloutSince;
 
-    /** What has begun on instances, by the journal, and not ended there. */
+    /** Tasks that the journal has started and not ended. */
     private final Map<OperationId, Task> tasks = new LinkedHashMap<>();
 
     private record Open(ClusterCommand command, long sinceNanos) {}
@@ -76,7 +76,7 @@ final class NoOperationStuck implements Checker {
         }
     }
 
-    /** The scene is as it was before the event: what was not open then has been opened now at the earliest. */
+    /** The observed state precedes the event, so anything that is not open in it opens now at the earliest. */
     private void onPersisted(long atNanos) {
         var state = scene.journal();
         if (state.flatMap(s -> s.change()).isEmpty()) {
@@ -96,7 +96,7 @@ final class NoOperationStuck implements Checker {
             case LeaderRestartOrdered e -> tasks.put(e.operation(), new Task(e.leader(), TaskKind.RESTART, atNanos));
             case InstanceTaskCompleted e -> tasks.remove(e.operation());
             case InstanceTaskFailed e -> tasks.remove(e.operation());
-            // What was restored leads next, as part of the same operation.
+            // The promotion of restored data continues the same operation.
             case FailoverStarted e -> tasks.remove(e.operation());
             case InstanceRemoved e ->
                 tasks.values().removeIf(task -> task.instance().equals(e.instance()));

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * No exception ends an agent or the cluster's actor: both would start again and hide a bug. A journal that does not answer ends the
- * actor by design; its host starts it again. Nor does an agent set about two things at a time that change its server: one would break what
- * the other has made. Only the synchronous set may change during work on the catalog or the configuration.
+ * No exception terminates an agent or the cluster's actor, since their restart would hide the bug. Only a journal
+ * failure stops the actor by design. Also, an agent never runs two conflicting tasks on its server: only the
+ * synchronous set may change during work on the catalog or the configuration.
  */
 final class NothingBreaks implements Checker {
 
@@ -41,7 +41,7 @@ final class NothingBreaks implements Checker {
         } else if (happening instanceof Happening.WorkEnded(var instance, var work, var _)) {
             underWay.getOrDefault(instance, new ArrayList<>()).remove(work);
         } else if (happening instanceof Happening.AgentEnded(var instance, var why)) {
-            // Its successor waits for what it left.
+            // The next agent waits for work that this one left running.
             underWay.remove(instance);
             if (why.startsWith(AGENT)) {
                 violated(atNanos, "the agent of %s: %s".formatted(instance, why));

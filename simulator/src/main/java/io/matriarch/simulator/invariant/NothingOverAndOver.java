@@ -25,9 +25,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Nothing is done over and over, faults or not: what has failed is tried again after a pause that grows, and what was done stays done; a
- * leader is restarted in place once in one suspicion; a refusal that says nothing new is not written again; and no decision is taken back and
- * taken again without end.
+ * Nothing repeats without end, with or without faults. Retries back off, completed work is not redone, a primary is
+ * restarted in place once per suspicion, an unchanged refusal is not recorded again, and decisions do not oscillate.
  */
 final class NothingOverAndOver implements Checker {
 
@@ -36,13 +35,13 @@ final class NothingOverAndOver implements Checker {
     /** With pauses from half a second that double, few tries fit into the window. */
     private static final int MOST_FAILURES = 8;
 
-    /** Whoever is told of another leader, or to follow it in another durability mode, has a new way to try, and the first pauses are short. */
+    /** A new primary or durability mode resets the back-off, and the first pauses are short. */
     private static final int MORE_FOR_EACH_WAY = 3;
 
-    /** What was done stays done, unless something else is declared meanwhile: so nothing is done nearly every second for long. */
+    /** Completed work is redone only after a new declaration, so never about once a second for long. */
     private static final int MOST_SUCCESSES = 25;
 
-    /** After a change of leader everybody looks through his slots, and again once others have found their places. */
+    /** After a change of primary each member checks its slots, and again when the others have reconnected. */
     private static final int MORE_SUCCESSES_FOR_EACH_WAY = 2;
 
     private static final long LONG_NANOS = Duration.ofSeconds(30).toNanos();
@@ -52,13 +51,13 @@ final class NothingOverAndOver implements Checker {
 
     private static final int MOST_REFUSALS = 4;
 
-    /** Of one kind. Operators that are in a hurry have a dozen written, and as many failovers as begin in that time can be counted on one hand. */
+    /** Of one type. Hasty operators cause about a dozen, and at most five failovers fit into the window. */
     private static final int MOST_EVENTS = 30;
 
-    /** An agent may be lost again and again as soon as it has been heard. */
+    /** A connection can break again right after each report. */
     private static final int MOST_LINKS = 40;
 
-    /** A host that says at once that it cannot be done is asked again after a second. */
+    /** A fencing that fails at once is retried after a second. */
     private static final int MOST_FENCES = 12;
 
     private final Forks forks;
@@ -132,7 +131,7 @@ final class NothingOverAndOver implements Checker {
         return work.getClass().getSimpleName();
     }
 
-    /** Of others, who may not be able to answer yet. */
+    /** It queries another member, which may not be ready to answer. */
     private static boolean isQuestion(ServerWork work) {
         return work instanceof ServerWork.CheckFit;
     }

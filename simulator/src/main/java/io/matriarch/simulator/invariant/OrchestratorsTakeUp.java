@@ -15,10 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * An orchestrator that has just started takes up what it finds in its journal: it is in touch with an agent soon, if there is one that
- * nothing stands in the way to.
- */
+/** A newly started orchestrator soon contacts an agent, if any is reachable. */
 final class OrchestratorsTakeUp implements Checker {
 
     /** To recover, to log in somewhere and to greet, several times over. */

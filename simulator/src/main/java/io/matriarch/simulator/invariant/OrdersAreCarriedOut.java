@@ -40,17 +40,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator orders is carried out, where nothing else disturbs the cluster: somebody else leads, a server was restarted or made anew,
- * the parameters are everywhere. Only that the leader's own data be replaced is refused. And it is not said to be done before it is, nor where
- * an agent has said that it failed: parameters are not everywhere where a server could not be restarted for them, or says that it waits for
- * that. Whatever else is wrong, they take no standby away while no other streams that could take over, and nobody before all have read them.
+ * An operator's command is carried out when nothing else disturbs the cluster; only a reinit of the primary is refused.
+ * It is not recorded as completed early, nor after an agent has reported its failure, and a rollout is not completed
+ * while a restart has failed or is pending. Whatever the faults, a rollout restarts no standby while no other one
+ * streams, and no instance before all have reloaded the parameters.
  */
 final class OrdersAreCarriedOut implements Checker {
 
-    /** By then everybody has heard who does not stream any more. */
+    /** By then the orchestrator knows that a standby has stopped streaming. */
     private static final long NOTICED_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** What somebody has said for so long is known to who decides. */
+    /** A report this old is known to the decider. */
     private static final long HEARD_NANOS = Duration.ofMillis(500).toNanos();
 
     private final Scene scene;
@@ -60,12 +60,14 @@ final class OrdersAreCarriedOut implements Checker {
     private final SortedMap<InstanceId, Long> lastStreamed = new TreeMap<>();
     private final Set<OperationId> turns = new HashSet<>();
 
-    /** Who could not be restarted for the parameters that are under way. */
+    /** The instance whose restart failed in the current rollout. */
     private @Nullable InstanceId left;
 
     private boolean impossible;
 
-    /** Whether nobody accepts writes, and so nobody has to stop for a successor: a switchover is a failover then. */
+    /**
+     * Whether this is a standby cluster, where a switchover is recorded as a failover because no writes have to stop.
+     */
     private boolean writesNothing;
 
     OrdersAreCarriedOut(Scene scene, Verdicts verdicts) {
@@ -163,7 +165,7 @@ final class OrdersAreCarriedOut implements Checker {
                         .hasSaid(orchestrator, instance, report -> !waits(report), atNanos - HEARD_NANOS, atNanos);
     }
 
-    /** Where PostgreSQL refuses one, that would be found out too late. */
+    /** A parameter that PostgreSQL rejects must be found before any restart. */
     private void judgeHaste(long atNanos, EventPersisted persisted, String what) {
         var state = scene.journal().orElseThrow();
         if (decisions.isUntimely(atNanos)) {
@@ -196,7 +198,7 @@ final class OrdersAreCarriedOut implements Checker {
         return report.postgres().parameters().filter(ParameterReport::waits).isPresent();
     }
 
-    /** Only what parameters need has a reason of its own. */
+    /** Only a rollout's restart has a recorded reason. */
     private void judge(long atNanos, InstanceTaskStarted taken) {
         var state = scene.journal().orElseThrow();
         var others = state.instances().keySet().stream()
@@ -213,7 +215,7 @@ final class OrdersAreCarriedOut implements Checker {
         }
     }
 
-    /** A leader that was restarted is done when it accepts writes again, and not when it has begun to start. */
+    /** A primary's restart is complete only when it accepts writes again. */
     private void judge(long atNanos, InstanceTaskCompleted done) {
         failure(atNanos, done)
                 .ifPresent(why -> verdicts.violated(

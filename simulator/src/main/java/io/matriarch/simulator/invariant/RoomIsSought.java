@@ -19,20 +19,20 @@ import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 
 /**
- * A leader on whose disk hardly any room is left hands over by itself to one that has room, once it has led for five minutes: not sooner,
- * lest disks that run full one after the other send clients round in circles, and to nobody whose disk is no better.
+ * A primary whose disk is almost full switches over automatically to a standby with free space. It does so only after
+ * five minutes as primary, so that disks that fill one after another cause no loop.
  */
 final class RoomIsSought implements Checker {
 
     private static final long COOLDOWN_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** Between the moment that the journal names for a change and the one at which it was written. */
+    /** The delay between the time in an event and its write to the journal. */
     private static final long WRITTEN_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** A leader writes a checkpoint before it hands over. */
+    /** A switchover starts with a checkpoint. */
     private static final long SOON_NANOS = Duration.ofSeconds(15).toNanos();
 
-    /** Until everybody has heard from a standby what there is on its disk. */
+    /** Until the orchestrator knows a standby's free disk space. */
     private static final long KNOWN_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Scene scene;
@@ -85,7 +85,7 @@ final class RoomIsSought implements Checker {
         }
     }
 
-    /** There is room again somewhere: had {@code leader} waited for that in vain? */
+    /** Called when a disk has space again; checks that {@code leader} did not miss a switchover until then. */
     private void onRoom(long atNanos, InstanceId leader) {
         var lacking = scene.troubles().all().stream()
                 .filter(trouble -> isLackOfRoom(trouble) && trouble.hits(leader) && trouble.isFelt(atNanos, 0))
@@ -111,7 +111,7 @@ final class RoomIsSought implements Checker {
                         .noneMatch(trouble -> trouble.hits(instance.id())));
     }
 
-    /** Whether it has for so long. */
+    /** Whether its disk has been full or almost full for that long. */
     private boolean lacksRoom(InstanceId instance, long atNanos, long forNanos) {
         return scene.troubles().all().stream()
                 .anyMatch(trouble -> isLackOfRoom(trouble)

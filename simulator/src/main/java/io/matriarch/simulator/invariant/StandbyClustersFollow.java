@@ -25,17 +25,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A standby cluster follows the server outside, and does nothing else:
- * <ul>
- *   <li>none of its servers accepts writes before the journal says that it is promoted, and it is promoted only when it is declared without
- *       an upstream;
- *   <li>where nothing new goes wrong for {@code pg_rto}, who holds the leader key streams from outside by then, if anybody could who has
- *       suffered nothing. Not asked while the server outside, etcd, the orchestrators, their journal or every way is disturbed.
+ * A standby cluster follows its upstream: <ul>
+ * <li>no server accepts writes before the journal records the promotion, which needs a declaration without an upstream;
+ * <li>after {@code pg_rto} without a new fault, the holder of the leader key streams from the upstream, if an unaffected
+ *     member is eligible. Not checked during faults of the upstream, etcd, orchestrators, journal or whole network.
  * </ul>
  */
 final class StandbyClustersFollow implements Checker {
 
-    /** What hit a standby is over when it streams again; a copy takes as long as this. */
+    /** The time that a standby needs to stream again after a fault, including a clone. */
     private static final long RECOVERY_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final Scene scene;

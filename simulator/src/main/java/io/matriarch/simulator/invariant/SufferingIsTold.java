@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Whoever lists a cluster reads what an instance suffers from although it runs, and that a standby is lost whose host is gone, where nothing else is
- * wrong and it has lasted for a while.
+ * After a single fault has lasted for a while, the journal records a running instance's health condition, and that a
+ * standby whose host is down is unavailable.
  */
 final class SufferingIsTold implements Checker {
 
@@ -25,7 +25,7 @@ final class SufferingIsTold implements Checker {
     private final Scene scene;
     private final Verdicts verdicts;
 
-    /** Etcd is missed only when a lease would have run out. */
+    /** The loss of etcd is reported only after a lease would have expired. */
     private final long missedNanos;
 
     SufferingIsTold(Scene scene, Verdicts verdicts, Duration rto) {
@@ -71,7 +71,7 @@ final class SufferingIsTold implements Checker {
         return instance.ailment().filter(ailment.words()::equals).isPresent();
     }
 
-    /** A leader without connections is replaced and started anew: that may be just now. */
+    /** A primary without free connections is replaced and restarted, possibly at this moment. */
     private Optional<Ailment> expected(Trouble trouble, long lastedNanos, boolean leads) {
         var fault = trouble.fault();
         if (fault instanceof Fault.ConnectionsExhausted

@@ -7,7 +7,7 @@ import io.matriarch.protocol.id.Timeline;
 import java.util.List;
 import java.util.Optional;
 
-/** How things really are at the end of a trial. */
+/** The real state of the cluster at the end of a trial. */
 public interface Truth {
 
     /** What the living actor of the cluster says; empty when none answers. */
@@ -16,7 +16,7 @@ public interface Truth {
     /** Every event in the journal, from the first. */
     List<ClusterEvent> journal();
 
-    /** The first event, or snapshot, that another process would not read as it was written; empty also where nobody has tried. */
+    /** The first event or snapshot that does not survive serialization; empty also if that was not checked. */
     Optional<String> misread();
 
     /** Every instance of the cluster. */
@@ -34,13 +34,13 @@ public interface Truth {
     /** The timeline of its WAL; empty when it has no data. */
     Optional<Timeline> timeline(InstanceId instance);
 
-    /** Whether whole data that a copy has replaced lie beside it still; no, where nobody can look. */
+    /** Whether it still keeps a data directory that a clone replaced; false if that cannot be seen. */
     boolean hasLeftover(InstanceId instance);
 
-    /** The names of its replication slots, in order; none, where nobody can look. */
+    /** Its replication slots, sorted; empty if they cannot be seen. */
     List<String> slots(InstanceId instance);
 
-    /** The names of those that keep WAL for somebody who does not stream by them. */
+    /** Its inactive replication slots that retain WAL. */
     List<String> slotsOfTheAbsent(InstanceId instance);
 
     /** Who holds the leader key. */

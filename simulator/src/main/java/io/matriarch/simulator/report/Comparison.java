@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 /** The same plans on a real cluster and in the simulator: how long no write got through, by the faults of the plan. */
 public final class Comparison {
 
-    /** Of medians: what is further apart than this is worth a look. */
+    /** Medians that differ by more than this factor are flagged. */
     private static final double MOST_APART = 2;
 
-    /** A pause that short is no outage, and how long it really was nobody has written down. */
+    /** Shorter pauses are not recorded as outages. */
     private static final long UNSEEN_MILLIS = 300;
 
-    /** Of fewer trials the median is an accident. */
+    /** The median of fewer trials is unreliable. */
     private static final int ENOUGH = 3;
 
     private static final int MOST_NAMED = 2;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Makes a {@link Report} of everything that is known of a run. */
+/** Assembles the {@link Report} of a run. */
 public final class Conclusion {
 
     private final RunFacts facts;
@@ -39,17 +39,14 @@ public final class Conclusion {
         this.live = live;
     }
 
-    /** Of trials. */
     public static Report ofTrials(RunFacts facts, TrialSettings settings, Tally tally) {
         return new Conclusion(facts, settings, tally, List.of(), List.of(), List.of()).report();
     }
 
-    /** Of trials on a real cluster. */
     public static Report ofLiveTrials(RunFacts facts, TrialSettings settings, Tally tally, Live live) {
         return new Conclusion(facts, settings, tally, List.of(), List.of(), List.of(live)).report();
     }
 
-    /** Of planted bugs. */
     public static Report ofMutants(RunFacts facts, TrialSettings settings, List<MutantRow> mutants) {
         return new Conclusion(facts, settings, new Tally(), mutants, List.of(), List.of()).report();
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** All branches that trials could take, by the names under which they are counted, so that those never taken can be named. */
+/** The names of all branches that trials can take, so that a report can list those never taken. */
 final class CoverageCatalogue {
 
     /** Why {@link io.matriarch.failover.FailoverPolicy} waits, and refuses. That it asks standbys is not recorded, so it is not here. */

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.report;
 
-/** What one kind of fault has led to. */
+/** The outages and losses after one kind of fault. */
 final class FaultTally {
 
     private final Sample rto = new Sample();

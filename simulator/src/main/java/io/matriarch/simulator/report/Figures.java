@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The figures that the product and its simulator are measured by. */
+/** Compares a run's figures with the targets of the product and the simulator. */
 final class Figures {
 
     private static final long ASYNC_P99_MS = 20_000;
@@ -32,7 +32,7 @@ final class Figures {
         return List.copyOf(figures);
     }
 
-    /** What those that were missed mean for the run.  */
+    /** The outcome that follows from the missed targets. */
     Outcome outcome() {
         return outcome;
     }

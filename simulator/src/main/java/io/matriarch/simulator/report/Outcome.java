@@ -2,15 +2,15 @@ package io.matriarch.simulator.report;
 
 import io.matriarch.simulator.invariant.Invariant;
 
-/** How a run ended, from good to worst: of several, the worst is told. The exit codes are a contract. */
+/** How a run ended, from best to worst; the worst of several is reported. The exit codes are a contract. */
 public enum Outcome {
     PASSED(0, "passed"),
-    /** What should have come right by itself did not. */
+    /** The cluster did not recover by itself. */
     LIVENESS(3, "liveness violated"),
     SLA_MISSED(2, "SLA missed"),
-    /** A planted bug was not noticed, or changed nothing. */
+    /** An injected bug was not detected, or had no effect. */
     MUTANT_SURVIVED(5, "a mutant survived"),
-    /** Two runs of one seed differed, so no other figure can be trusted to be found again. */
+    /** Two runs of one seed differed, so no result may be reproducible. */
     NOT_DETERMINISTIC(4, "not deterministic"),
     SAFETY_VIOLATED(1, "safety violated");
 

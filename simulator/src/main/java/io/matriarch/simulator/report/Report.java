@@ -8,17 +8,17 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * What came of a run: what {@code report.json} says, and what the page shows. Times are in milliseconds and losses in bytes unless
+ * The result of a run, as in {@code report.json} and on the page. Times are in milliseconds and losses in bytes unless
  * the name says otherwise.
  *
  * @param format of the JSON; raised when a field changes its meaning or goes
  * @param verdict the run in a sentence or two
- * @param figures those the simulator and the product are measured by
+ * @param figures the measured values with their targets
  * @param worst at most ten seeds, the worst first
  * @param exclusions what the bounds do not apply to, and why
  * @param excuses where an invariant did not hold under an exemption
- * @param mutants empty when none were planted
- * @param live when all was real: how the simulator compares
+ * @param mutants empty if no bugs were injected
+ * @param live the comparison of a real cluster with the simulator
  * @param exemptions the excuses and the excluded losses, known bugs apart from limits of the design
  * @param needlessFailovers of the trials with stalls and no failure; empty when there were none
  */
@@ -117,7 +117,7 @@ public record Report(
     public record Parts(Distribution detect, Distribution fence, Distribution promote, Distribution route) {}
 
     /**
-     * The mean parts of some outages; they add up to their mean length.
+     * The mean phases of a group of outages; they add up to the mean length.
      *
      * @param outages how many
      */
@@ -285,7 +285,7 @@ public record Report(
     public record CoverageRow(String branch, long times, long trials) {}
 
     /**
-     * A planted bug.
+     * An injected bug.
      *
      * @param caught whether an invariant noticed it
      * @param exercised whether it changed anything at all
@@ -299,7 +299,7 @@ public record Report(
      * Trials on a real cluster.
      *
      * @param compared with the same plans in the simulator
-     * @param notDone faults that cannot be done to real processes, and why
+     * @param notDone faults that cannot be injected into real processes, and why
      */
     public record Live(List<Compared> compared, List<String> notDone) {
         public Live {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.UncheckedIOException;
 
-/** A report for programs. */
+/** Writes {@code report.json}. */
 public final class ReportJson {
 
     private static final JsonMapper JSON = JsonMapper.builder()

@@ -1,14 +1,14 @@
 package io.matriarch.simulator.report;
 
 /**
- * What the command line and the clock say of a run.
+ * The options and the duration of a run.
  *
  * @param command the command line that does it again
  * @param replayCommand replays a seed, which {@code %d} stands for
  * @param requested trials that were asked for
  * @param processors of this machine
  * @param ownSettings whether the settings under test are a user's own
- * @param live whether all was real: processes, servers and time
+ * @param live whether it ran on real servers
  */
 public record RunFacts(
         BuildInfo build,

@@ -2,7 +2,7 @@ package io.matriarch.simulator.report;
 
 import java.util.Arrays;
 
-/** Numbers as they come, eight bytes each, so that quantiles are exact. */
+/** Keeps every value, at eight bytes each, so that quantiles are exact. */
 final class Sample {
 
     private long[] values = new long[64];

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A report that is read in ten seconds: the lines for a terminal. */
+/** The summary of a report for a terminal. */
 public final class SummaryText {
 
     private static final int SEEDS_SHOWN = 3;
 
     private SummaryText() {}
 
-    /** The lines, the verdict last, where a reader's eye ends up. */
+    /** The verdict is the last line. */
     public static List<String> of(Report report) {
         var lines = new ArrayList<String>();
         if (report.run().trials() > 0) {

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Sums up trials as they end, on whatever thread. What it keeps does not depend on their order, and grows by some ten numbers an
- * outage only.
+ * Sums up trials from any thread. The result does not depend on their order, and memory grows by about ten numbers per
+ * outage.
  */
 public final class Tally {
 
@@ -170,7 +170,7 @@ public final class Tally {
         return faults.computeIfAbsent(word, _ -> new FaultTally());
     }
 
-    /** How it stands by the invariants alone. */
+    /** The outcome by the invariants alone. */
     public synchronized Outcome outcome() {
         return outcome;
     }

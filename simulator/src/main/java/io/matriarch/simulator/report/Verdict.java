@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A run in a few sentences: first how it ended, then what was promised and with what margin it was kept. */
+/** The verdict of a run: its outcome, then the bounds and their margins. */
 final class Verdict {
 
     private final Outcome outcome;
@@ -124,7 +124,6 @@ final class Verdict {
         return left >= 0 ? "is met with a margin of " + amount : "is missed by " + amount;
     }
 
-    /** On planted bugs. */
     static String ofMutants(List<Report.MutantRow> mutants) {
         var survivors = mutants.stream()
                 .filter(mutant -> !mutant.caught() || !mutant.exercised())
@@ -140,7 +139,6 @@ final class Verdict {
                                 String.join(", ", survivors));
     }
 
-    /** On two runs of the same seeds. */
     static String ofDeterminism(Report.Determinism determinism) {
         return determinism.mismatches() == 0
                 ? "%s gave identical traces in two JVMs.".formatted(Words.counted(determinism.seeds(), "seed"))

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
 
-/** Figures as people read them. */
+/** Formats times, sizes and counts. */
 public final class Words {
 
     private Words() {}

@@ -6,10 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where a command speaks.
+ * The output streams of a command.
  *
- * @param out for answers
- * @param err for what is said beside them
+ * @param out for results
+ * @param err for progress and warnings
  * @param rewrites whether {@code err} is a terminal, where a line can be written over
  */
 public record Console(PrintWriter out, PrintWriter err, boolean rewrites) {
@@ -35,7 +35,7 @@ public record Console(PrintWriter out, PrintWriter err, boolean rewrites) {
         out.flush();
     }
 
-    /** Beside the answer. */
+    /** Writes to standard error. */
     public void warn(String line) {
         err.println(line);
         err.flush();

@@ -9,7 +9,7 @@ import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Words;
 import java.util.List;
 
-/** The regressions, plans that once showed a bug, and others in which known ones would show. Each has to hold now. */
+/** Runs the regression plans, all of which have to pass. */
 public final class CorpusRun {
 
     private final Laboratory laboratory;
@@ -22,7 +22,7 @@ public final class CorpusRun {
         this.console = console;
     }
 
-    /** Runs them all, and says of each that fails what it broke. Their exemptions are held to the budget, as in the gate. */
+    /** Reports each violation, and holds exemptions and exclusions to the budget, as in the gate. */
     public int run() {
         var tally = new Tally();
         var exitCode = run(tally);

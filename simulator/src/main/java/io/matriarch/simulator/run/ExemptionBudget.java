@@ -15,7 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** In how many trials each part of the gate needs each exemption: as committed, or as measured by a run. */
+/**
+ * In how many trials each part of the gate needs each exemption or exclusion from {@code pg_rto}: as committed, or as
+ * measured by a run.
+ */
 public final class ExemptionBudget {
 
     static final String FILE = "exemption-budget.txt";
@@ -71,7 +74,7 @@ public final class ExemptionBudget {
         tally.excludedTrials().forEach((reason, count) -> trials.put(new Key(part, rto, "excluded: " + reason), count));
     }
 
-    /** A line for each exemption of {@code measured} that is new, or is needed in more trials than this allows. */
+    /** A line for each entry of {@code measured} that is new or exceeds this budget. */
     List<String> exceededBy(ExemptionBudget measured) {
         var lines = new ArrayList<String>();
         measured.trials.forEach((key, needed) -> {

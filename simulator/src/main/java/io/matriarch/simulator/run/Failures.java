@@ -4,12 +4,12 @@ import io.matriarch.simulator.trial.TrialFailure;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/** A fault of the simulator itself, for whoever mends it. */
+/** Describes an internal error of the simulator. */
 public final class Failures {
 
     private Failures() {}
 
-    /** What was tried, and where it went wrong. */
+    /** The message and the stack trace. */
     public static String said(Exception failure) {
         var cause = failure.getCause();
         var trace = new StringWriter();

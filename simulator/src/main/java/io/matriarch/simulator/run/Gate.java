@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What has to hold before a release: seeds of one fault and of many, some of them in quorum mode, a few in standby clusters, and the regressions. */
+/** The fixed seed ranges and the regressions that have to pass before a release. */
 public final class Gate {
 
     private static final List<Part> PARTS = List.of(
@@ -129,7 +129,7 @@ public final class Gate {
         return exceeded.isEmpty() ? Outcome.PASSED : Outcome.SAFETY_VIOLATED;
     }
 
-    /** A simulator that fails itself says nothing about anything else. */
+    /** An internal error outranks every outcome. */
     static int worse(int one, int other) {
         if (one == Outcome.INTERNAL || other == Outcome.INTERNAL) {
             return Outcome.INTERNAL;

@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ctrl-C: the thread that works is interrupted, and the process ends once it has said what it found. Between {@link #listen} and
- * {@link #close}.
+ * Between {@link #listen} and {@link #close}, Ctrl-C interrupts the working thread and delays the exit until it has
+ * reported.
  */
 final class Interruption implements AutoCloseable {
 
@@ -44,7 +44,7 @@ final class Interruption implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException ending) {
-            // The hook is running, and lets the process go now.
+            // The hook is already running, and lets the process exit.
         }
     }
 }

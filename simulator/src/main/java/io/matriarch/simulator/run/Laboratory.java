@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What commands need to run trials with.
+ * What the commands need to run trials; tests replace it.
  *
- * @param runners makes a runner for the thread that asks
+ * @param runners creates a runner for the calling thread
  * @param wall the clock for figures of speed
  * @param processor the processor time of a thread
  * @param corpus the regressions, and plans in which known bugs would show
@@ -31,14 +31,14 @@ public record Laboratory(
         OtherJvm other,
         Optional<ExemptionBudget> budget) {
 
-    /** Plants each known bug and looks whether it is noticed. */
+    /** Injects each known bug and checks that it is detected. */
     @FunctionalInterface
     public interface MutantHunt {
 
         /**
          * Runs all of them.
          *
-         * @param progress hears of each as soon as it is through, one at a time
+         * @param progress receives each result when it is ready, one at a time
          */
         List<Report.MutantRow> run(int jobs, Consumer<Report.MutantRow> progress) throws InterruptedException;
     }

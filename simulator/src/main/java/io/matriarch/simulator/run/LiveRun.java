@@ -36,7 +36,7 @@ import java.util.stream.LongStream;
 /** Plans carried out on a real cluster, one after the other, each so many times. */
 public final class LiveRun {
 
-    /** What a drawn fault needs beyond a lease that has to run out before anything is done. */
+    /** How much longer than a lease a drawn fault may last. */
     private static final Duration BEYOND_A_LEASE = Duration.ofSeconds(6);
 
     /** How often each plan is simulated, to compare. */
@@ -67,15 +67,15 @@ public final class LiveRun {
     }
 
     /**
-     * On the command line.
+     * The command line of this mode.
      *
      * @param replay does one trial again, whose seed is {@code %1$d}
-     * @param tells whether each trial is told as a story
+     * @param tells whether each trial's trace is printed
      */
     private record Mode(String words, String replay, boolean tells) {}
 
     /**
-     * Plans that are drawn from faults that can be done, and as short as lets each of them show what it does.
+     * Runs plans drawn from the faults that real servers support, each just long enough to show its effect.
      *
      * @return the exit code
      * @throws IOException when the report cannot be written
@@ -95,7 +95,7 @@ public final class LiveRun {
                 seeds);
     }
 
-    /** One plan of one's own; what happens is told as a story. */
+    /** Runs one plan and prints its trace. */
     public int run(StoredPlan plan, String name) throws IOException {
         var seed = plan.seed().orElse(1);
         var obstacle = Feasibility.obstacle(plan.plan());
@@ -211,7 +211,7 @@ public final class LiveRun {
         }
     }
 
-    /** Whether the cluster is whole in the end. */
+    /** Returns whether the cluster is healthy at the end. */
     private boolean carryOut(Lab lab, TrialSettings settings, List<StoredPlan> plans, boolean tells)
             throws InterruptedException {
         try (var trials = new LiveTrial(lab, settings.length().minus(settings.faultsUntil()))) {
@@ -246,7 +246,7 @@ public final class LiveRun {
         return true;
     }
 
-    /** What one needs to find out why. */
+    /** Keeps the logs, plan and trace of a trial with a violation. */
     private void keep(Lab lab, int number, StoredPlan plan, Story story, TrialResult result) {
         var name = lab.keepLogs().resolve("trial-%d".formatted(number));
         try {

@@ -5,7 +5,7 @@ import io.matriarch.simulator.mutant.MutantOutcome;
 import io.matriarch.simulator.mutant.MutantResult;
 import io.matriarch.simulator.report.Report.MutantRow;
 
-/** What became of planted bugs, as reports show it. */
+/** Converts the results of mutants to report rows. */
 public final class MutantRows {
 
     private MutantRows() {}

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** One trial: its whole story, or the smallest plan that fails as it does. */
+/** Replays one trial, or shrinks its plan. */
 public final class OneTrial {
 
     private static final int MOST_TRIALS = 2_000;
@@ -40,12 +40,12 @@ public final class OneTrial {
         this.console = console;
     }
 
-    /** Tells the trial of a seed, and says how it ended. */
+    /** Prints the trace and the outcome of a seed. */
     public int replay(long seed, Duration until) {
         return tell(setup.settings(), setup.settings().draw(setup.profile(), seed), seed, until);
     }
 
-    /** Tells the trial of a plan. */
+    /** Prints the trace and the outcome of a plan. */
     public int replay(StoredPlan stored, Duration until) {
         return tell(setup.set().of(stored), stored.plan(), stored.seed().orElse(1), until);
     }

@@ -29,7 +29,7 @@ final class ProgressLine {
         return console.rewrites() ? ON_A_TERMINAL : ELSEWHERE;
     }
 
-    /** A trial has ended; says so when it is time to. */
+    /** Called after each trial; prints if the interval has passed. */
     void on(Tally tally, long total) {
         if (isDue()) {
             draw(line(tally, total, elapsedNanos()));

@@ -13,7 +13,7 @@ public final class ReportFiles {
     private ReportFiles() {}
 
     /**
-     * Makes the directory, before hours are spent on what could not be written.
+     * Creates the directory before the run, so that a long run does not fail at its end.
      *
      * @throws IOException when reports cannot be written there, saying why
      */

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The trials of many seeds: progress while they run, a summary and a report at the end, also when somebody stops them. */
+/** Runs a range of seeds with a progress line, and reports at the end, also after Ctrl-C. */
 public final class SeedRun {
 
     private static final long MOST_IN_A_TIMED_RUN = 1_000_000;

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The simulator tested itself: does it notice known bugs, and is a seed the same trial everywhere? */
+/** The simulator's tests of itself: mutants and determinism. */
 public final class SelfTests {
 
     private static final int INTERRUPTED = 130;
@@ -28,7 +28,7 @@ public final class SelfTests {
         this.console = console;
     }
 
-    /** Plants every known bug. */
+    /** Injects every known bug. */
     public int mutants() throws IOException {
         var began = laboratory.wall().nanos();
         try (var _ = Interruption.listen()) {
@@ -52,7 +52,7 @@ public final class SelfTests {
         }
     }
 
-    /** Runs seeds in two JVMs, and shows where the first that differs begins to. */
+    /** Runs seeds in two JVMs, and shows the first difference. */
     public int determinism(Seeds seeds) throws IOException {
         var progress = new ProgressLine(console, laboratory.wall());
         try (var _ = Interruption.listen()) {

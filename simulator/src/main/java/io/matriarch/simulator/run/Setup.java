@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the command line says, whatever is run.
+ * The options that all modes share.
  *
- * @param set by default, or in the file of settings
+ * @param set the defaults, or the settings from the file
  * @param declaresRpo whether that file has {@code pg_rpo}; plans without it are in async mode either way
  * @param config the file the settings are from
  * @param out where reports go; nowhere when empty
@@ -31,7 +31,7 @@ public record Setup(
         profile = declaresRpo ? profile : profile.withoutRpo();
     }
 
-    /** Of the trials: what was set, but for what the profile says itself. */
+    /** The settings with the profile's overrides. */
     public TrialSettings settings() {
         return set.of(profile);
     }
@@ -46,13 +46,13 @@ public record Setup(
         return new Setup(set, declaresRpo, profile, config, jobs, out.map(path -> path.resolve(directory)), build);
     }
 
-    /** The part of a command line that says under which circumstances. */
+    /** The {@code --profile} and {@code --config} options. */
     String circumstances() {
         return " --profile " + profile.name()
                 + config.map(file -> " --config " + quoted(file)).orElse("");
     }
 
-    /** Arguments by which another process runs the same: those, and the circumstances. */
+    /** The arguments that make another process run the same trials. */
     List<String> arguments(String option, String value) {
         var arguments = new ArrayList<>(List.of(option, value, "--profile", profile.name(), "--jobs", "" + jobs));
         config.ifPresent(file -> arguments.addAll(List.of("--config", file.toString())));
@@ -68,7 +68,7 @@ public record Setup(
         return new RunFacts(
                 build,
                 "matriarch simulate " + mode + circumstances(),
-                // A per cent sign in a file's name is no place for the seed.
+                // A percent sign in a file name must not be taken for the seed's placeholder.
                 "matriarch simulate --replay %d" + circumstances().replace("%", "%%"),
                 profile.name(),
                 seeds.toString(),

@@ -5,7 +5,7 @@ import io.matriarch.simulator.trial.TrialSettings;
 import java.util.Optional;
 
 /**
- * What a user wants simulated.
+ * The settings from {@code --config}.
  *
  * @param declaresRpo whether the file has {@code pg_rpo}
  * @param profile of faults, where the file names one

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Single settings as the types they should have. A wrong one is an error, and the default stands in. */
+/** Reads typed settings. An invalid one is recorded as an error and replaced by its default. */
 final class SettingsReader {
 
     private static final long LONGEST_RTO_SECONDS = 3_600;
@@ -68,7 +68,7 @@ final class SettingsReader {
         });
     }
 
-    /** Empty when something is wrong that no default can stand in for. */
+    /** Empty if there is any error. */
     Optional<OwnSettings> read(TrialSettings defaults, Function<Path, Calibration> calibrations) {
         var rto = seconds("pg_rto", defaults.bounds().rto());
         var rpo = whole(
@@ -166,7 +166,7 @@ final class SettingsReader {
         });
     }
 
-    /** A setting whose reader says itself what is wrong. */
+    /** Reads a setting whose parser supplies the error message. */
     private <T> T setting(String key, T byDefault, BiFunction<Config, String, T> read) {
         if (!has(key)) {
             return byDefault;
@@ -191,7 +191,7 @@ final class SettingsReader {
                 return value.get();
             }
         } catch (ConfigException.WrongType | ConfigException.BadValue wrong) {
-            // Says less than the rule.
+            // The rule is the better message.
         }
         refuse(key, rule);
         return byDefault;

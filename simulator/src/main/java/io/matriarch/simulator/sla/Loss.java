@@ -3,7 +3,7 @@ package io.matriarch.simulator.sla;
 import java.util.Optional;
 
 /**
- * Acknowledged writes that are in no history that goes on.
+ * Acknowledged writes that the surviving timeline lacks.
  *
  * @param cause the word of the fault before it
  * @param bytes of WAL, from the first lost to the last

@@ -18,9 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was lost of what clients had been told is committed. The history of WAL that goes on is the one of the server that became
- * writable last; an acknowledged write that is not in it is lost. Which server that is shows at the end of a trial only, so it is
- * counted then: each write at the moment at which a server became writable that has not got it.
+ * Counts lost writes: those acknowledged that are not on the timeline of the last server to become writable. That
+ * server is known only at the end of a trial. Each loss is dated to the promotion of the first server without it.
  */
 public final class Losses {
 
@@ -29,7 +28,7 @@ public final class Losses {
     private final List<Turn> turns = new ArrayList<>();
     private final List<Tear> tears = new ArrayList<>();
 
-    /** What was acknowledged on one branch: where each write ends, when it was acknowledged, and in which window if in any. */
+    /** The writes acknowledged on one branch: their end positions, times and exemptions. */
     private static final class Acknowledged {
         private long[] ends = new long[256];
         private long[] atNanos = new long[256];
@@ -74,13 +73,13 @@ public final class Losses {
     private record Tear(Branch branch, Lsn from, long atNanos) {}
 
     /**
-     * Writes that went when {@code to} became writable.
+     * Writes that were lost when {@code to} became writable.
      *
-     * @param from who had acknowledged them
-     * @param forkedAt up to where it had the WAL of the old one
+     * @param from the server that acknowledged them
+     * @param forkedAt how much of that server's WAL the new one has
      * @param lastEnd where the last lost write ended
      * @param lastSentNanos when the last of them was sent
-     * @param window in which window that the design admits all of them were acknowledged, if in any
+     * @param window the exemption under which all of them were acknowledged, if any
      */
     public record Gone(
             long atNanos,
@@ -98,9 +97,7 @@ public final class Losses {
         }
     }
 
-    /**
-     * @param lineage kept up to date by somebody else, after this has heard
-     */
+    /** @param lineage updated by the caller, after {@link #on} */
     public Losses(Lineage lineage) {
         this.lineage = lineage;
     }
@@ -108,7 +105,7 @@ public final class Losses {
     /**
      * A write was acknowledged.
      *
-     * @param window why whoever acknowledged it could, without authority; empty when there is no such reason
+     * @param window the exemption under which it was acknowledged past the write deadline; empty if there is none
      */
     public void acknowledged(long atNanos, WriteAcknowledged write, String window) {
         var branch = lineage.writing(write.by());
@@ -121,7 +118,6 @@ public final class Losses {
         }
     }
 
-    /** Takes notice of what concerns it. */
     public void on(long atNanos, Happening happening) {
         if (happening instanceof WalDiscarded discarded && !discarded.quarantined()) {
             var branch = lineage.writing(discarded.instance());
@@ -131,7 +127,7 @@ public final class Losses {
         }
     }
 
-    /** Somebody became writable; {@link Lineage} knows of it. */
+    /** Called after {@link Lineage} has seen the event. */
     public void became(long atNanos, BecameWritable became) {
         var branch = lineage.writing(became.instance());
         if (branch != null) {
@@ -211,8 +207,8 @@ public final class Losses {
     }
 
     /**
-     * When a write went: as the first server became writable that has not got it, of those after its own; one that was acknowledged
-     * by an old leader after that was lost from the start.
+     * The first server after the write's own that became writable without it. A write that an old primary acknowledged
+     * later is dated to that too.
      */
     private Turn turnWithout(long atNanos, Branch branch, Lsn end) {
         Turn without = null;

@@ -37,17 +37,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outages of a trial, from the history alone: every time in which no client got a write through, since the cluster was first whole, that
- * lasted more than {@value #LEAST_MILLIS} ms or ended with a server that had to become writable first.
+ * Finds the outages in a trace: each gap between acknowledged writes, after the cluster was built, that exceeds {@value
+ * #LEAST_MILLIS} ms or includes a promotion or restart.
  *
- * <p>How one is split: detection ends with the first suspicion or decision in the journal; the wait for a fence or a lease when the server that
- * took the next write got the leader key, or began to start where it had kept it; promotion when that server became writable.
- * What did not happen takes no time. Where a fault passed and the leader stayed, routing begins at the end of the fault; where only the ways
- * of clients were bad, all is routing.
+ * <p>Detection ends with the first suspicion or decision in the journal. Fencing ends when the next writer acquires the
+ * leader key, or starts if it has kept the key. Promotion ends when it becomes writable. A phase that did not occur
+ * takes no time. If the primary stayed, routing begins when the fault ends; after network faults alone, the whole
+ * outage is routing.
  */
 public final class Outages {
 
-    /** Two clients write every fifth of a second each; a shorter pause is none. */
+    /** Two clients write every 200 ms each, so a shorter pause is no outage. */
     public static final long LEAST_MILLIS = 300;
 
     /** Begins the reason of an outage that is held to the limit for operations; the operation and its phase follow. */
@@ -60,13 +60,13 @@ public final class Outages {
     private final List<Mark> marks = new ArrayList<>();
     private boolean built;
 
-    /** Whether it is declared a standby of a server outside: then clients write there. */
+    /** Whether it is declared as a standby cluster, whose clients write to the upstream. */
     private boolean isStandby;
 
     private long lastAcknowledgedNanos;
     private @Nullable InstanceId lastBy;
 
-    /** Whether a leader may acknowledge alone by what is recorded of its standbys: in quorum mode, until the first of them have to. */
+    /** Whether etcd's record lets the primary commit alone, as in quorum mode before its first synchronous standby. */
     private boolean asksNobody;
 
     /** The same when the last write was acknowledged. */
@@ -92,14 +92,11 @@ public final class Outages {
         FAULT_OVER
     }
 
-    /**
-     * @param troubles kept up to date by somebody else
-     */
+    /** @param troubles updated by the caller */
     public Outages(Troubles troubles) {
         this.scope = new Scope(troubles);
     }
 
-    /** Takes notice of what concerns it. */
     public void on(long atNanos, Happening happening) {
         if (happening instanceof WriteAcknowledged write) {
             onAcknowledged(atNanos, write.by());
@@ -125,7 +122,7 @@ public final class Outages {
         }
     }
 
-    /** From when on it is declared to be a standby no more clients want to write. */
+    /** Clients expect to write from the declaration that promotes a standby cluster. */
     private void onDeclared(long atNanos, boolean standby) {
         if (isStandby && !standby) {
             lastAcknowledgedNanos = atNanos;
@@ -176,7 +173,7 @@ public final class Outages {
         }
     }
 
-    /** From another server, or from itself by a restart. That a real one is writable may be seen only after its first write. */
+    /** By a promotion or a restart. A real server may be seen as writable only after its first write. */
     private boolean hasTakenOver(InstanceId server) {
         return !marks.isEmpty() && has(server.equals(lastBy) ? Step.START_BEGUN : Step.WRITABLE, server.value());
     }
@@ -186,13 +183,13 @@ public final class Outages {
         return marks.stream().anyMatch(mark -> mark.step() == step && mark.who().equals(server));
     }
 
-    /** What led to earlier writes is over, but for what was noticed and is not settled yet. */
+    /** Drops the marks of earlier writes, except a suspicion or switchover that is still open. */
     private void forget() {
         var settled = last(Step.SETTLED, "", Long.MAX_VALUE, Long.MIN_VALUE);
         marks.removeIf(mark -> mark.step() != Step.NOTICED || mark.atNanos() <= settled);
     }
 
-    /** From when on it was only for clients to find {@code server}. */
+    /** When {@code server} was ready, and only routing remained. */
     private long ready(String server, long endNanos) {
         if (has(Step.WRITABLE, server)) {
             return last(Step.WRITABLE, server, endNanos, endNanos);

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which outages {@code pg_rto} bounds: those of a single fault, while etcd has its quorum and somebody can be promoted. A fault is
- * single when no other lasts, or has ended shortly before, in any part of the outage: a cluster needs that long to be whole again.
- * An operator who comes at a bad time is one more fault.
+ * Decides whether {@code pg_rto} applies to an outage: it needs a single fault, an etcd quorum and a promotable
+ * standby. A fault is single if no other is active during the outage or ended shortly before. An operator's command
+ * counts as a fault.
  */
 final class Scope {
 
-    /** To come right again after a fault: a rewind or a copy, back-off included. */
+    /** The time to recover from a fault: a rewind or a clone, with back-off. */
     private static final long RECOVERY_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final Troubles troubles;
@@ -24,7 +24,7 @@ final class Scope {
         this.troubles = troubles;
     }
 
-    /** The faults that an outage from {@code fromNanos} to {@code toNanos} may come of, in the order in which they began. */
+    /** The faults that may have caused an outage in that interval, in the order in which they began. */
     private List<Trouble> felt(long fromNanos, long toNanos) {
         return troubles.all().stream()
                 .filter(trouble -> !isCircumstance(trouble) && trouble.beganNanos() <= toNanos)
@@ -37,7 +37,7 @@ final class Scope {
         return trouble.fault() instanceof Fault.Unattended && !(trouble.fault() instanceof Fault.OldAgent);
     }
 
-    /** The word of the fault that an outage comes of: the first that began in it, else the last before; {@code none} without one. */
+    /** The name of the outage's fault: the first that began in it, else the last before; {@code none} without one. */
     String cause(long fromNanos, long toNanos) {
         var cause = "none";
         for (var trouble : troubles.all()) {
@@ -55,7 +55,7 @@ final class Scope {
         return cause;
     }
 
-    /** Whether nothing was wrong from {@code fromNanos} to {@code toNanos} but the ways that writes take. */
+    /** Whether all faults in that interval affected only the clients' path or the whole network. */
     boolean isOfTheWays(long fromNanos, long toNanos) {
         return felt(fromNanos, toNanos).stream()
                 .map(Trouble::fault)

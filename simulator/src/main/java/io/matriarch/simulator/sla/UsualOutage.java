@@ -5,25 +5,25 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long one fault alone keeps clients from writing, at the most, with default settings and times as they were measured: a fifth more than
- * any of thousands of trials has shown. {@code pg_rto} leaves room for much that would be a bug.
+ * The longest outage after a single fault, with default settings and latencies: a fifth more than the worst of
+ * thousands of trials. {@code pg_rto} alone would hide many bugs.
  */
 public enum UsualOutage {
     /** Clients may have to try once more. */
     NONE(700, 700),
-    /** The leader's agent sees it, or an operator wants it. */
+    /** The primary's agent sees the failure, or an operator requests the change. */
     AT_ONCE(1_000, 800),
-    /** Standbys cannot reach the leader: that matters where writes wait for them. */
+    /** Standbys cannot reach the primary, which matters only in quorum mode. */
     WITHOUT_STANDBYS(700, 2_500),
-    /** Writes are refused, and may be taken again once a greedy query has ended. */
+    /** The disk is full, and may have space again when a query's temporary files are gone. */
     WITHOUT_ROOM(3_300, 3_300),
-    /** The leader's host restarts and has nothing of the cluster's. */
+    /** The primary's host restarts without the cluster's data. */
     WITHOUT_DATA(7_400, 1_800),
     /** The leader's host is gone, and standbys see its connections end. Otherwise its lease has to run out. */
     HOST_GONE(13_000, 1_800),
-    /** Nobody hears the leader: its lease has to run out. */
+    /** The primary is unreachable, and its lease has to expire. */
     LEASE(13_000, 3_000),
-    /** The leader's agent lives, and its server does not come to itself. */
+    /** The primary's agent runs, but its server hangs. */
     HANGING(18_500, 24_500),
     /** Commits do not reach the leader's disk: it counts as slow at first, and cannot end when it is killed. */
     DISK_STALLED(24_500, 24_500),
@@ -53,7 +53,7 @@ public enum UsualOutage {
         return this == HANGING || this == DISK_STALLED || this == HALF_ALIVE;
     }
 
-    /** What a fault of that kind leads to; empty when it is for the clients' own ways to say, or for whoever mends a host. */
+    /** Empty if the outage lasts as long as the fault, as with a bad network or a host that needs repair. */
     public static Optional<UsualOutage> of(FaultKind kind) {
         return switch (kind) {
             case POSTMASTER_KILLED,

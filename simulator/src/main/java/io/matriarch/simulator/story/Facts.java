@@ -10,7 +10,7 @@ import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Happenings that take more than a few words, in words. */
+/** Phrases for the longer lines of a trace. */
 final class Facts {
 
     private Facts() {}

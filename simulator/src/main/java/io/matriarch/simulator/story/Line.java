@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One line of a story.
+ * One line of a printed trace.
  *
- * @param who did it, or saw it
+ * @param who the actor or observer
  * @param details below it, a line each
  */
 record Line(long atNanos, Mark mark, String who, String text, List<String> details) {
@@ -14,7 +14,7 @@ record Line(long atNanos, Mark mark, String who, String text, List<String> detai
     private static final int WHO_WIDTH = 14;
     private static final String INDENT = " ".repeat(30);
 
-    /** What kind of line it is, for the eye. */
+    /** The sign that marks the kind of line. */
     enum Mark {
         PLAIN(' '),
         FAULT('*'),

@@ -13,12 +13,12 @@ import io.matriarch.protocol.id.InstanceId;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Production's words for work, goals and outcomes, as people say them. */
+/** Phrases for agents' work, assignments and outcomes. */
 final class Phrases {
 
     private Phrases() {}
 
-    /** What an agent sets about; empty for looks and touch-ups, which it does all the time. */
+    /** The start of a task; empty for routine checks and updates. */
     static Optional<String> beginning(ServerWork work) {
         return switch (work) {
             case ServerWork.Initialize _ -> Optional.of("creates a data directory");
@@ -49,7 +49,7 @@ final class Phrases {
         };
     }
 
-    /** How it ended, when that is worth a line: work that was told of, and all that did not succeed. */
+    /** The end of a task, if its start was printed or it failed. */
     static Optional<String> ending(ServerWork work, WorkResult result) {
         var name = name(work);
         return switch (result) {
@@ -103,7 +103,6 @@ final class Phrases {
         };
     }
 
-    /** What somebody shall be. */
     static String goal(Assignment goal) {
         return switch (goal) {
             case Assignment.Lead lead -> "be primary in epoch " + lead.epoch();
@@ -118,7 +117,7 @@ final class Phrases {
         };
     }
 
-    /** What a leader asks, or one of the others answers. */
+    /** A failsafe request or its acknowledgement. */
     static String appeal(Appeal appeal, InstanceId who) {
         if (!who.equals(appeal.leader())) {
             return "acknowledges the failsafe request: it will not acquire the leader key while %s is primary without etcd"
@@ -129,7 +128,7 @@ final class Phrases {
                 : "cannot reach etcd and sends a failsafe request to all members";
     }
 
-    /** What an orchestrator tells an agent; empty for what it says all the time. */
+    /** An orchestrator's message to an agent; empty for routine ones. */
     static Optional<String> telling(ToAgent message, InstanceId instance) {
         return switch (message) {
             case ToAgent.Assign(var goal) -> Optional.of("tells %s to %s".formatted(instance, goal(goal)));

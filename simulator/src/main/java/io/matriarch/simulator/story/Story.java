@@ -23,13 +23,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a trial down as it happens and tells it afterwards, line by line. What goes on all the time is summed up or left out;
- * decisions are told with what they rest on. Lines begin with the virtual time in seconds and a sign: {@code *} a fault, {@code >} a
- * decision, {@code ~} an outage or a loss, {@code !} a broken invariant.
+ * Records a trial and prints it afterwards. Routine events are summed up or left out, and decisions show their
+ * evidence. Lines begin with the virtual time in seconds and a sign: {@code *} a fault, {@code >} a decision, {@code ~}
+ * an outage or a loss, {@code !} a violation.
  */
 public final class Story implements History.Listener {
 
-    /** For {@link #Story(Duration)}: to the end. */
+    /** A limit that no trial reaches. */
     public static final Duration TO_THE_END = Duration.ofDays(365);
 
     private static final String TRIAL = "trial";
@@ -38,7 +38,7 @@ public final class Story implements History.Listener {
     private static final String JOURNAL = "journal";
     private static final String OPERATOR = "operator";
 
-    /** What stood in an agent's way when it last said so. It does not while it tries again. */
+    /** An agent's last reported error, which is missing from its reports during a retry. */
     private record Obstacle(String what, long atNanos) {
         private static final long A_TRY_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -56,7 +56,7 @@ public final class Story implements History.Listener {
     private final TreeMap<InstanceId, Obstacle> obstacles = new TreeMap<>();
     private final TreeMap<InstanceId, Appeal> appeals = new TreeMap<>();
 
-    /** A story that ends when {@code until} of virtual time has passed. */
+    /** Leaves out everything after {@code until} of virtual time. */
     public Story(Duration until) {
         untilNanos = until.toNanos();
     }
@@ -176,7 +176,7 @@ public final class Story implements History.Listener {
         }
     }
 
-    /** Lines so far, with what came of the trial put in where it happened. */
+    /** The lines so far, with outages, losses and violations inserted at their times. */
     public List<String> tell(TrialResult result) {
         writes.end();
         var all = new ArrayList<>(lines);
@@ -224,7 +224,7 @@ public final class Story implements History.Listener {
         }
     }
 
-    /** A leader without etcd asks again and again, and is answered: once of each row is enough here. */
+    /** Prints only the first of a series of failsafe requests or acknowledgements. */
     private void appeal(long at, InstanceId who, Appeal appeal) {
         var first = new Appeal(
                 appeal.leader(), appeal.epoch(), appeal.token(), 0, appeal.gives(), appeal.binds(), appeal.withdrawn());
@@ -233,7 +233,7 @@ public final class Story implements History.Listener {
         }
     }
 
-    /** The same goal is told again and again; once is enough here. */
+    /** Prints a repeated assignment only once. */
     private void told(long at, String who, InstanceId instance, ToAgent message) {
         if (message instanceof ToAgent.Assign(var goal) && goal.equals(told.put(instance, goal))) {
             return;
@@ -241,7 +241,7 @@ public final class Story implements History.Listener {
         Phrases.telling(message, instance).ifPresent(text -> say(at, who, text));
     }
 
-    /** Of reports only what stands in an agent's way, when that changes. */
+    /** Prints only a report's error, when it changes. */
     private void heard(long at, String who, AgentReport report) {
         report.obstacle().ifPresent(obstacle -> {
             var now = new Obstacle(obstacle, at);

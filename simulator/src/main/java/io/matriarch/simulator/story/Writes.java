@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Sums up what clients see of their writes: a line for as long as one server acknowledges them, and one for each time that none does. A client
- * that tries a standby on its way to the leader, while writes get through, is worth no line of its own.
+ * Sums up client writes: one line for each period in which one server acknowledges them, and one for each gap. Failed
+ * attempts between successful writes get no line of their own.
  */
 final class Writes {
 
@@ -20,7 +20,7 @@ final class Writes {
     private static final long PAUSE_NANOS =
             Duration.ofMillis(Outages.LEAST_MILLIS).toNanos();
 
-    /** Writes that ended alike. */
+    /** A series of writes with the same result. */
     private static final class Row {
         private int count;
         private long sinceNanos;
@@ -76,7 +76,7 @@ final class Writes {
         reasons.merge(why, 1, Integer::sum);
     }
 
-    /** Tells what was so far. */
+    /** Emits the lines of the current series. */
     void end() {
         if (acknowledged.count > 0) {
             var more = strays == 0 ? "" : String.format(Locale.ROOT, "; failed attempts between them: %,d", strays);
@@ -95,7 +95,7 @@ final class Writes {
         reasons.clear();
     }
 
-    /** Most often heard first, three at most. */
+    /** The three most frequent reasons. */
     private String why() {
         var common = reasons.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())

@@ -9,13 +9,13 @@ import io.matriarch.simulator.runtime.Persisted;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether an operator is told what is so: in the journal are the events of which he hears, and the refusal that he gets; and {@code list} says who is behind. */
+/** Checks that answers to commands agree with the journal, and that {@code list} shows the real lag. */
 final class Answers {
 
     private Answers() {}
 
     /**
-     * What of {@code answer} is not what the journal says.
+     * How {@code answer} differs from the journal.
      *
      * @param journal what is in there since {@code command} was given
      */
@@ -30,7 +30,7 @@ final class Answers {
                         .map(told -> "%s was answered with an event that differs from the journal: %s"
                                 .formatted(command, told));
             case CommandAnswer.Refused(var refusal) ->
-                // That somebody is there already is a slip of whoever asks.
+                // Adding an existing instance is the caller's mistake, and is not journaled.
                 command instanceof ClusterCommand.AddInstance
                                 || journal.stream()
                                         .map(Persisted::event)
@@ -45,10 +45,10 @@ final class Answers {
     }
 
     /**
-     * What {@code view} says otherwise of how far {@code standby} is behind.
+     * A complaint if {@code view} shows a lag of {@code standby} outside that range.
      *
-     * @param leastBytes what it lacked for certain when the leader last said how much WAL it has
-     * @param mostBytes what it lacks by now
+     * @param leastBytes its lag at the primary's last report, at least
+     * @param mostBytes its current lag
      */
     static Optional<String> complaint(ClusterView view, InstanceId standby, long leastBytes, long mostBytes) {
         return view.rows().stream()

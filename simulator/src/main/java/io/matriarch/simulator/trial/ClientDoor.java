@@ -9,7 +9,7 @@ import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.postgres.ForeseenWrite;
 import io.matriarch.simulator.world.postgres.WriteAnswer;
 
-/** How clients reach the PostgreSQL of a node. */
+/** Connects simulated clients to a node's PostgreSQL. */
 record ClientDoor(Node node) implements Server {
 
     @Override
@@ -46,7 +46,7 @@ record ClientDoor(Node node) implements Server {
         node.postgres().conclude(new Known(prospect));
     }
 
-    /** Two of the same prospect are equal. */
+    /** A record, so that two wrappers of the same prospect are equal. */
     private record Known(Prospect prospect) implements ForeseenWrite {
 
         @Override

@@ -26,7 +26,7 @@ public final class Coverage implements History.Listener {
         switch (happening) {
             // Each site is counted by its own history.
             case Happening.AtSite _, Happening.BetweenSites _ -> {}
-            // Most of what happens: looked for first.
+            // The most frequent events come first.
             case Happening.WriteAcknowledged _, Happening.Heard _ -> {}
             case Happening.FaultBegan began ->
                 count("fault " + began.fault().fault().word());

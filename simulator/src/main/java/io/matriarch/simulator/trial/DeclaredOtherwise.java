@@ -6,7 +6,7 @@ import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
 import java.util.Optional;
 
-/** Instances as an operator may declare them in the end. */
+/** Changed declarations of an instance, for the teardown. */
 final class DeclaredOtherwise {
 
     private static final PatroniTags ONLY_READS = new PatroniTags(true, false, true, false, Optional.empty());

@@ -24,10 +24,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator may still want of a cluster that is well when a trial is over. The leader hands over to whom he chooses; a standby goes,
- * while clients write on, and comes again as one that never leads; then the whole cluster is let go, and its name may be used again.
- * Nothing else happens meanwhile, so each step has to be done soon. What would cost a leader its data is refused, and so are a failover
- * that loses too much, a second thing at a time, a leader that may not lead, and deleting what is guarded; and the journal says that it was.
+ * Exercises commands on a healthy cluster after a trial: a switchover, the removal of a standby under load, its return
+ * as one that is never promoted, and the removal of the cluster, whose name may then be reused. There are no faults, so
+ * each step has a short timeout. These must be refused and journaled: a command that would destroy the primary's data,
+ * a failover that loses too much, a concurrent operation, an ineligible candidate, and the deletion of safeguarded
+ * data.
  */
 final class Farewell {
 
@@ -36,22 +37,22 @@ final class Farewell {
     /** A server stops, and data are deleted. */
     private static final Duration STOP = Duration.ofSeconds(15);
 
-    /** A leader has to write a checkpoint first. */
+    /** A switchover starts with a checkpoint. */
     private static final Duration HANDOVER = Duration.ofSeconds(40);
 
-    /** Until clients have written more than anybody else has. */
+    /** Until the primary is ahead of all standbys. */
     private static final Duration BEHIND = Duration.ofSeconds(2);
 
     /** After so long it is known that a host is gone. */
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
-    /** Somebody has loaded a table. */
+    /** As much as a bulk load writes. */
     private static final int MUCH_WAL_BYTES = 20 << 20;
 
-    /** Longer than a host may be out of reach before it is let go as it is. */
+    /** Longer than a removal waits for an unreachable host. */
     private static final Duration WITHOUT_ONE = Duration.ofSeconds(30);
 
-    /** A copy of all data, and the way to the same timeline. */
+    /** A clone, and catching up with the timeline. */
     private static final Duration COPY = Duration.ofSeconds(60);
 
     private final Person person;
@@ -60,7 +61,7 @@ final class Farewell {
     private long acknowledged;
     private @Nullable StandbyRecord counted;
 
-    /** @param withData whether whoever goes does so with its data */
+    /** @param withData whether removals delete the data */
     Farewell(AkkaRuntime runtime, World world, boolean withData) {
         this.person = new Person(runtime, world);
         this.world = world;
@@ -76,7 +77,7 @@ final class Farewell {
         }
     }
 
-    /** Says good-bye to a cluster that is whole; what has gone wrong, if anything has. */
+    /** Runs the scenario, and returns its first failure. */
     Optional<String> complaint() {
         return leaderIsKept(leader())
                 .or(() -> new Slips(person, world).complaint())
@@ -118,7 +119,7 @@ final class Farewell {
         return new InstanceSpec(id, specOf(node).address(), DeclaredRole.REPLICA);
     }
 
-    /** Standbys fall behind, and less may be lost than they lack. */
+    /** Makes the standbys lag by more than {@code pg_rpo}. */
     private Optional<String> nothingIsLostUnlessForced() {
         var settings = person.declared();
         var strict = settings.withBounds(settings.rto(), 1);
@@ -133,7 +134,7 @@ final class Farewell {
                 .or(this::nobodyWaitsForLaggards)
                 .or(() -> {
                     behind.forEach(standby -> standby.postgres().breakReplication(false));
-                    // Nobody hands over to whom he still thinks to be far behind.
+                    // A switchover is refused until the reports show that the lag is gone.
                     person.runUntil(BEHIND, () -> false);
                     return person.settles();
                 });
@@ -141,7 +142,7 @@ final class Farewell {
 
     private Optional<String> whoIsBehindIsListedSo(Node standby) {
         var least = lacks(standby);
-        // By then the leader has said again how much it has.
+        // By then the primary has reported its position again.
         person.runUntil(BEHIND, () -> false);
         var listed = person.looks();
         return listed == null
@@ -149,7 +150,7 @@ final class Farewell {
                 : Answers.complaint(listed, standby.instance(), least, lacks(standby));
     }
 
-    /** A leader that stopped for a successor would have to ship all of it first. */
+    /** The primary would have to ship all that WAL while it is stopped. */
     private Optional<String> nobodyWaitsForLaggards() {
         leader().postgres().write(0, MUCH_WAL_BYTES, world.time.nowNanos(), _ -> {});
         person.runUntil(BEHIND, () -> false);
@@ -160,7 +161,7 @@ final class Farewell {
         return leader().postgres().position().bytesAheadOf(standby.postgres().position());
     }
 
-    /** The most advanced standby would lead: whom an operator chooses may lack something. */
+    /** Names a candidate that may lack commits, which a strict cluster accepts only with force. */
     private Optional<String> whoIsForcedLeads() {
         var chosen = heir();
         var unforced = new ClusterCommand.Failover(Optional.of(chosen.instance()), false);
@@ -172,7 +173,7 @@ final class Farewell {
                 .or(() -> leads(COPY, chosen));
     }
 
-    /** What was begun there goes on, and ends. */
+    /** A running restart has to finish despite the new declaration. */
     private Optional<String> standbyIsDeclaredAnewAtWork(Node standby) {
         var restart = person.give(new ClusterCommand.Restart(standby.instance()));
         var declaration = person.give(new ClusterCommand.Apply(new ClusterSpec(
@@ -193,7 +194,7 @@ final class Farewell {
                                 && world.isWhole()));
     }
 
-    /** As one that gets more of the clients that only read. */
+    /** The first promotable standby. */
     private Node heir() {
         return standbys().stream()
                 .filter(node -> specOf(node).mayLead())
@@ -236,12 +237,12 @@ final class Farewell {
                 .or(() -> world.nodes.size() > 2 ? isDoneWithout(standby) : Optional.empty());
     }
 
-    /** Whether it still runs, or its data are not as they were to be left. */
+    /** Whether it still runs, or its data was not kept or deleted as requested. */
     private boolean isLeft(Node node) {
         return node.postgres().isRunning() || node.postgres().hasData() == withData;
     }
 
-    /** What an agent of a former member goes on doing nobody would ever look at. */
+    /** A removed member's agent would run unsupervised. */
     private Optional<String> agentsHaveEnded(Collection<Node> nodes) {
         return person.within(
                 ANSWER,
@@ -249,7 +250,7 @@ final class Farewell {
                 () -> nodes.stream().allMatch(node -> node.agent().isEmpty()));
     }
 
-    /** A slot that nobody uses would fill a disk in time. */
+    /** An unused slot would fill the disk. */
     private Optional<String> nobodyKeepsWalFor(Node gone) {
         return person.within(
                 ANSWER,
@@ -266,7 +267,7 @@ final class Farewell {
         return person.within(ANSWER, "a write succeeded", () -> acknowledged > before);
     }
 
-    /** In quorum mode a failover would wait for whoever is counted. */
+    /** In quorum mode a failover would wait for a removed standby that stays in the synchronous set. */
     private Optional<String> isDoneWithout(Node standby) {
         return person.within(
                         ANSWER,
@@ -325,10 +326,10 @@ final class Farewell {
         return new ClusterCommand.Apply(new ClusterSpec(world.spec.name(), settings, world.spec.instances()));
     }
 
-    /** One host is gone for good: that holds nobody up who leaves data where they are. */
+    /** A dead host does not block a removal that keeps the data. */
     private Optional<String> clusterGoesWithout(Node dead) {
         dead.crash(false);
-        // By then the orchestrator knows that nobody is there who could delete anything.
+        // By then the orchestrator knows that the host cannot delete anything.
         person.runUntil(SILENCE, () -> false);
         return person.refused(new ClusterCommand.RemoveInstance(dead.instance(), true))
                 .or(() -> person.accepted(new ClusterCommand.RemoveCluster(false)))

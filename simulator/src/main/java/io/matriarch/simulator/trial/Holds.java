@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Conditions that several faults may hold at once: each begins with the first and is over with the last. */
+/** Reference-counts conditions that several faults may hold at once. */
 public final class Holds {
 
     private final Map<String, Integer> held = new LinkedHashMap<>();
@@ -13,9 +13,9 @@ public final class Holds {
      * Holds a condition.
      *
      * @param what its name
-     * @param begin called when nobody held it
-     * @param end called when nobody holds it any more
-     * @return lets go of it, once
+     * @param begin called for the first holder
+     * @param end called when the last holder releases it
+     * @return the release, to be run once
      */
     public Runnable hold(String what, Runnable begin, Runnable end) {
         if (held.merge(what, 1, Integer::sum) == 1) {

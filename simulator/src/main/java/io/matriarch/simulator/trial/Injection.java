@@ -33,13 +33,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Lets planned faults happen in the world, and lets them end. */
+/** Starts and ends planned faults in the simulated world. */
 final class Injection {
 
     /** A little more than the HTTP API waits for an answer itself. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(11);
 
-    /** A shorter delay is not worth a line of a story, and is no reason for any checker to allow anything. */
+    /** A shorter delay is not traced, so no checker makes allowance for it. */
     private static final Duration SHORTEST_RECORDED_DELAY = Duration.ofMillis(250);
 
     private final World world;
@@ -65,7 +65,7 @@ final class Injection {
     /** A fault that has begun and is not over. */
     private record Ongoing(PlannedFault fault, String on, Runnable end) {}
 
-    /** Lets it happen now, or when what it waits for does, and end in its time. */
+    /** Starts the fault at once or on its trigger, and schedules its end. */
     void begin(PlannedFault planned) {
         if (planned.upon().isPresent()) {
             awaiting.add(planned);
@@ -83,7 +83,9 @@ final class Injection {
         }
     }
 
-    /** Whoever waited for that has its turn now: soon, for what has just happened is still under way. */
+    /**
+     * Schedules the faults that wait for this event. They cannot start here, because the event is still being handled.
+     */
     private void hear(Happening happening) {
         if (awaiting.isEmpty()) {
             return;
@@ -127,7 +129,7 @@ final class Injection {
         return () -> end(fault);
     }
 
-    /** Lets everything that is going on end. */
+    /** Ends all active faults. */
     void heal() {
         healed = true;
         awaiting.clear();
@@ -238,7 +240,7 @@ final class Injection {
         };
     }
 
-    /** Its clients do not wait until it is done. */
+    /** Clients start without waiting for the promotion. */
     private void promote() {
         if (world.isStandby()) {
             world.becomeIndependent();
@@ -352,7 +354,7 @@ final class Injection {
         insistOnWhatIsDeclared();
     }
 
-    /** Somebody else may be in the way, or nobody there. */
+    /** Repeats the declaration until it is accepted: another operation may be running, or no orchestrator. */
     private void insistOnWhatIsDeclared() {
         var accepted = new AtomicBoolean();
         world.orchestrators.execute(
@@ -365,7 +367,7 @@ final class Injection {
         });
     }
 
-    /** Who does not know whether a command was carried out gives it again. */
+    /** Repeats a command while it is unanswered or refused as not ready. */
     private void insist(ClusterCommand command) {
         var answered = new AtomicBoolean();
         world.orchestrators.execute(
@@ -379,7 +381,7 @@ final class Injection {
         });
     }
 
-    /** The end of what is over at once. */
+    /** The end of an instantaneous fault. */
     private static void nothing() {}
 
     private List<Place> everyoneBut(Place one) {
@@ -462,7 +464,7 @@ final class Injection {
         return lastLeader.orElseGet(() -> world.all().iterator().next());
     }
 
-    /** Who is on the way to lead, by the journal. */
+    /** The candidate of the change in progress, by the journal. */
     private Optional<Node> toLead() {
         Optional<InstanceId> chosen = Optional.empty();
         for (var persisted : world.orchestrators.journal()) {

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.trial;
 
 /**
- * What came of a trial, and what it took to run it.
+ * A trial's result and its processor time.
  *
  * @param processorNanos of the one thread it ran on
  */

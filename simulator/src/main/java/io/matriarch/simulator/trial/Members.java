@@ -14,12 +14,13 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The instances of a cluster as somebody declares them. Those that never lead are declared offline, or tagged so, and perhaps no write waits
- * for them, or they stream from another standby; where there are any, one of the others may be preferred, and one be copied instead of the leader.
+ * Draws the instances' declarations. Those that are never promoted are offline or {@code nofailover}, and perhaps
+ * {@code nosync} or cascading. If there are any, another instance may have a higher priority, and one be the source of
+ * clones.
  */
 final class Members {
 
-    /** Whoever overlooks the first tag is misled by the priority. */
+    /** The high priority exposes code that ignores {@code nofailover}. */
     private static final PatroniTags NEVER_LEADS = tags(true, false, Optional.empty(), 3);
 
     private static final PatroniTags ONLY_FOLLOWS = tags(true, true, Optional.empty(), 3);
@@ -29,7 +30,7 @@ final class Members {
 
     private Members() {}
 
-    /** @param between whether there is another standby between the leader and one that only follows */
+    /** @param between draws the cascading and clone tags */
     static List<InstanceSpec> of(ClusterName cluster, FaultPlan plan, RandomGenerator chance, RandomGenerator between) {
         var leading = plan.nodes() - plan.offline();
         var preferred = plan.offline() > 0 && chance.nextBoolean() ? leading : 0;

@@ -29,7 +29,7 @@ import io.matriarch.simulator.fault.Moment;
 import io.matriarch.simulator.history.Happening;
 import java.util.Optional;
 
-/** Which of the moments that faults wait for something is. */
+/** Maps a trace event to the trigger that faults can wait for. */
 final class Moments {
 
     private Moments() {}

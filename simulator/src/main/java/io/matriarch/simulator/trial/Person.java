@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody who gives commands and waits for what comes of them: the trial goes on meanwhile. */
+/** A simulated operator who gives commands and waits for results, while virtual time advances. */
 final class Person {
 
     static final Duration ANSWER = Duration.ofSeconds(5);
@@ -33,13 +33,13 @@ final class Person {
     }
 
     /**
-     * A command, and what came of it as soon as that is known.
+     * A command, and its answer once that arrives.
      *
-     * @param events so many were in the journal before
+     * @param events the journal's length before the command
      */
     record Given(ClusterCommand command, int events, AtomicReference<@Nullable CommandAnswer> answer) {}
 
-    /** What {@code list} shows; nothing when nobody answers. */
+    /** What {@code list} shows; null without an answer. */
     @Nullable
     ClusterView looks() {
         var view = new AtomicReference<@Nullable ClusterView>();
@@ -53,8 +53,8 @@ final class Person {
     }
 
     /**
-     * Parameters that waited for a restart are tried again with whatever is declared next, and the leader may hand over for them; and who streams is
-     * a candidate only once that was heard.
+     * Any declaration can start a rollout of pending parameters, which may end in a switchover. A standby is a
+     * candidate only once it has joined.
      */
     boolean isAtRest() {
         var state = state();
@@ -63,7 +63,7 @@ final class Person {
                 && state.instances().values().stream().allMatch(instance -> instance.membership() == Membership.JOINED);
     }
 
-    /** What is wrong when it does not come to rest. */
+    /** A complaint if the cluster does not become healthy and idle. */
     Optional<String> settles() {
         return within(
                 PATIENCE,
@@ -79,7 +79,7 @@ final class Person {
         return journal().reduce(ClusterState.unknown(world.spec.name()), ClusterState::evolve, (_, last) -> last);
     }
 
-    /** Nothing when nobody answers. */
+    /** Null without an answer. */
     @Nullable
     CommandAnswer answerTo(ClusterCommand command) {
         return answer(give(command));

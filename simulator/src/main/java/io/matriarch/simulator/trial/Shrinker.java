@@ -37,7 +37,7 @@ public final class Shrinker {
      *
      * @param trial which invariants a plan breaks; the same for the same plan
      * @param leastNodes of the smallest cluster it may try
-     * @param mostTrials after so many it is content with what it has
+     * @param mostTrials the limit on trials
      */
     public Shrinker(
             Function<FaultPlan, List<Invariant>> trial,
@@ -52,7 +52,7 @@ public final class Shrinker {
         this.listener = listener;
     }
 
-    /** Hears of each plan that is smaller than those before and still fails. */
+    /** Receives each smaller plan that still fails. */
     @FunctionalInterface
     public interface Listener {
         void on(FaultPlan smaller, int trials);

@@ -123,7 +123,7 @@ final class SiteFaults {
         lostForGood = true;
     }
 
-    /** Costs its leader its place. */
+    /** Injects a fault that replaces the site's leader. */
     void failOver(World site) {
         struck = true;
         var fault = oneOf(List.<Fault>of(

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What an operator asks for by mistake of a cluster that is well. He does not get it, and hears why not. */
+/** Mistaken commands to a healthy cluster, each of which has to be refused with the right code. */
 final class Slips {
 
     private static final NodeAddress ELSEWHERE = new NodeAddress("10.99.99.99");
@@ -23,7 +23,7 @@ final class Slips {
     private final Person person;
     private final World world;
 
-    /** @param why the word for the reason */
+    /** @param why the expected refusal code */
     private record Slip(ClusterCommand command, String why) {}
 
     Slips(Person person, World world) {
@@ -57,7 +57,7 @@ final class Slips {
                 new Slip(apply(asStandby(person.declared()), world.spec.instances()), "contradicts-cluster"));
     }
 
-    /** Parameters that wait for a restart are brought to all with any declaration, and another may lead after that. */
+    /** Any declaration can roll out pending parameters, which may change the primary. */
     private Optional<String> guardedDataGoes() {
         var before = person.declared();
         return person.accepted(apply(before.withSafeguard(Optional.of(true)), world.spec.instances()))
@@ -67,7 +67,7 @@ final class Slips {
                 .or(person::settles);
     }
 
-    /** @param writable whether it is to be the leader, or any other */
+    /** @param writable true for the primary, false for a standby */
     private InstanceId one(boolean writable) {
         return world.all().stream()
                 .filter(node -> node.postgres().isWritable() == writable)
@@ -85,7 +85,10 @@ final class Slips {
                         .formatted(slip.command(), slip.why(), answer));
     }
 
-    /** With these declared otherwise; who was to be the first leader is a replica when another is now. */
+    /**
+     * Applies the inventory with these instances replaced. If one of them is the primary, the original one becomes a
+     * replica.
+     */
     private ClusterCommand declaring(InstanceSpec... otherwise) {
         var instances = new TreeMap<InstanceId, InstanceSpec>();
         var isAnother = Stream.of(otherwise).anyMatch(instance -> instance.role() == DeclaredRole.PRIMARY);

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** The operator whom a member calls that keeps its data: promotes the copy with the most WAL, and then gives up the others. */
+/** Acts when a member keeps its diverged data: promotes the one with the most WAL, then reinitializes the others. */
 final class StorageOperator {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(15);
 

@@ -26,12 +26,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs trials, one after the other, on one actor system. A trial builds a cluster, breaks it as planned, heals everything, and
- * waits for it to come right: safety first, then liveness.
+ * Runs trials one after the other on one actor system. A trial builds a cluster, injects the planned faults, ends them,
+ * and waits for recovery.
  */
 public final class Trial implements TrialRunner {
 
-    /** So long may a cluster take to be built in a world without faults. */
+    /** The time limit for building a cluster without faults. */
     private static final Duration BUILDING = Duration.ofSeconds(60);
 
     /** Longer than an answer takes. */
@@ -39,22 +39,25 @@ public final class Trial implements TrialRunner {
 
     private static final Duration GLANCE = Duration.ofMillis(100);
 
-    /** What has not come right by then, counted from the end of a trial, is stuck. */
+    /** The time limit for recovery, counted from the end of a trial. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final Duration STEP = Duration.ofMillis(500);
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
 
-    /** In one of so many trials the inventory is read, and the journal once more, through the production codecs: in all it would take too long. */
+    /**
+     * One trial in this many also runs its inventory and journal through the production codecs, which is too slow for
+     * all.
+     */
     private static final int REREAD_EVERY = 32;
 
-    /** In one of so many the cluster is taken apart at the end, which takes as long as a third of a trial. */
+    /** One trial in this many ends with the teardown, which takes a third as long as a trial. */
     private static final int FAREWELL_EVERY = 16;
 
     private final AkkaRuntime runtime;
     private final Consumer<World> beforeRun;
 
-    /** Trials on an actor system that is theirs from now on. */
+    /** Takes ownership of the actor system. */
     public Trial(AkkaRuntime runtime) {
         this(runtime, _ -> {});
     }
@@ -106,8 +109,7 @@ public final class Trial implements TrialRunner {
             this.plan = plan;
             this.seed = seed;
             history = new History(runtime.time(), precision);
-            // What a fault costs is known of clusters in which two may lead beside the leader, and nobody may while it
-            // is built.
+            // The limits for single faults apply only to a built cluster with two promotable standbys.
             var usual = settings.isUsual()
                     && !plan.whileBuilding()
                     && plan.commands().isEmpty()
@@ -142,7 +144,7 @@ public final class Trial implements TrialRunner {
             return plan.faults().stream().anyMatch(planned -> planned.fault() instanceof Fault.OnStorage);
         }
 
-        /** The world is there by the time that anybody asks. */
+        /** The world exists by the time that this is first called. */
         private Node node(InstanceId instance) {
             return world.node(instance);
         }
@@ -223,7 +225,7 @@ public final class Trial implements TrialRunner {
             }
         }
 
-        /** Before anybody makes a standby of it. */
+        /** The upstream has to be ready before it is cloned. */
         private void make(OutsidePrimary outside) {
             outside.start();
             while (!outside.isReady()) {
@@ -231,7 +233,7 @@ public final class Trial implements TrialRunner {
             }
         }
 
-        /** Whether a user who writes that down gets what he wants. */
+        /** Checks that the parser reads an inventory for this cluster correctly. */
         private void read() {
             new WrittenDeclaration(settings.bounds(), world.spec)
                     .complaint()
@@ -239,7 +241,7 @@ public final class Trial implements TrialRunner {
                             Invariant.LOSS_WITHIN_RPO, runtime.time().nowNanos(), "inventory check: " + what)));
         }
 
-        /** Until somebody has said that it is accepted, as whoever declares a cluster does. */
+        /** Repeats the declaration until it is accepted. */
         private void declare() {
             world.orchestrators.execute(new ClusterCommand.Apply(world.spec), answer -> {
                 if (answer instanceof CommandAnswer.Accepted) {
@@ -286,7 +288,7 @@ public final class Trial implements TrialRunner {
         }
 
         private void planFaults(long start, long over) {
-            // Who waits for something does so before anything else happens at that moment.
+            // Faults with a trigger are armed before others start at the same time.
             for (var fault : plan.faults().stream()
                     .sorted(Comparator.comparing(fault -> fault.upon().isEmpty()))
                     .toList()) {
@@ -322,7 +324,7 @@ public final class Trial implements TrialRunner {
             checkers.end(new WorldTruth(world, view(), seed % REREAD_EVERY == 0));
         }
 
-        /** Only where nothing else is wrong: for what is, that has been enough. Its steps assume small transactions, and no zones. */
+        /** Runs only after a trial without violations. Its steps assume small transactions, and no zones. */
         private void sayFarewell() {
             if (seed % FAREWELL_EVERY == 0
                     && plan.zones().count() == 0

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.trial;
 
-/** A trial could not be run to its end: a fault of the simulator itself. */
+/** An internal error of the simulator kept a trial from finishing. */
 public final class TrialFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -13,12 +13,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What came of a trial.
+ * The result of a trial.
  *
  * @param digest of its history: the same in every run of the same seed and commit
- * @param happenings how many things happened
- * @param coverage how often each branch was taken: faults that began, kinds of events, verdicts and reasons of the policy
- * @param cameRightIn how long after the last fault was over the cluster became whole for good; until the trial's end when it did not
+ * @param happenings the number of trace events
+ * @param coverage how often each branch was taken: faults that began, kinds of events, verdicts and reasons of the
+ *     policy
+ * @param cameRightIn the time from the last fault until the cluster stayed healthy, or until the trial's end
  * @param disruptions of a trial with stalls and no failure; empty for every other
  */
 public record TrialResult(
@@ -34,10 +35,7 @@ public record TrialResult(
         Duration cameRightIn,
         Optional<Disruptions> disruptions) {
 
-    /**
-     * Begins the name of what {@link #coverage} counts when an invariant did not hold in a way that the design admits; its number and
-     * the reason follow.
-     */
+    /** The prefix of an exemption's key in {@link #coverage}; the invariant's number and the reason follow. */
     public static final String EXCUSED = "excused ";
 
     /** One in which needless failovers were not counted. */
@@ -66,7 +64,7 @@ public record TrialResult(
                 Optional.empty());
     }
 
-    /** One that was whole all the time since healing. */
+    /** One that was healthy from the end of its faults on. */
     public TrialResult(
             long seed,
             FaultPlan plan,

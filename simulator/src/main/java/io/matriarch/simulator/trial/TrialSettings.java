@@ -20,7 +20,7 @@ import java.util.Comparator;
  * @param leastNodes instances in the smallest cluster, 2 or more
  * @param mostNodes instances in the largest
  * @param length of a trial in virtual time, building the cluster included
- * @param faultsUntil since the trial began: from then on all is healed
+ * @param faultsUntil when all faults end, counted from the start of the trial
  * @param workload what clients write, and how disks and processes are delayed
  */
 public record TrialSettings(
@@ -32,7 +32,7 @@ public record TrialSettings(
         Duration faultsUntil,
         Workload workload) {
 
-    /** Of the time until all is healed, what is kept for building the cluster: plans are made before anybody knows how long it takes. */
+    /** The time reserved for building the cluster, since plans are drawn before its real duration is known. */
     private static final Duration BUILDING = Duration.ofSeconds(15);
 
     private static final Calibration SHIPPED = Calibration.shipped();
@@ -63,7 +63,7 @@ public record TrialSettings(
         this(bounds, calibration, leastNodes, mostNodes, length, faultsUntil, Workload.REMOTE_ONLY);
     }
 
-    /** 120 virtual seconds, of which the first belong to building the cluster and the last to coming right again. */
+    /** 120 virtual seconds, including building the cluster and its recovery. */
     public static TrialSettings defaults(Calibration calibration) {
         return new TrialSettings(
                 Bounds.USUAL, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
@@ -75,8 +75,8 @@ public record TrialSettings(
     }
 
     /**
-     * These with other bounds. A trial lasts at least four times {@code rto}, since everything in it takes longer when leases do: half
-     * of it for faults, half for coming right.
+     * These with other bounds. Longer leases slow everything down, so a trial lasts at least four times {@code rto}:
+     * half for faults, half for recovery.
      */
     public TrialSettings withBounds(Duration rto, long rpoBytes) {
         var needed = rto.multipliedBy(4);
@@ -106,10 +106,7 @@ public record TrialSettings(
         };
     }
 
-    /**
-     * These with what a stored plan says of its cluster. One whose faults begin later than there is time for makes its trials longer: what
-     * takes a leader of some minutes is written down like everything else.
-     */
+    /** These with a stored plan's overrides. A plan with late faults makes the trial longer. */
     public TrialSettings of(StoredPlan plan) {
         var own = withBounds(plan.rto().orElse(bounds.rto()), plan.rpoBytes().orElse(bounds.rpoBytes()))
                 .withWorkload(plan.workload().orElseGet(workload::withoutLocalClient));

@@ -15,12 +15,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The trials of many seeds, on several threads. Results are handed over in the order of their seeds, whoever is ready first, so that
- * a run that stops early stops after the same seed however many threads it has. Keeps none of them.
+ * Runs many seeds on several threads. Results are delivered in seed order, so a run that stops early stops after the
+ * same seed with any number of threads. No result is kept.
  */
 public final class Trials {
 
-    /** How many results may wait for one that takes its time. */
+    /** How many results may wait for a slower trial. */
     private static final int AHEAD = 512;
 
     private final TrialSettings settings;
@@ -58,13 +58,12 @@ public final class Trials {
         this.processor = processor;
     }
 
-    /** Hears of each trial, in the order of seeds, on the thread that called {@link #run}. */
+    /** Receives each trial in seed order, on the thread that called {@link #run}. */
     @FunctionalInterface
     public interface Listener {
         void on(MeasuredTrial trial, Progress progress);
     }
 
-    /** What a thread has to say. */
     private sealed interface Word {
 
         record Done(MeasuredTrial trial) implements Word {}
@@ -73,11 +72,11 @@ public final class Trials {
     }
 
     /**
-     * Runs them all, or until {@code enough} is said of one.
+     * Runs all seeds, or until a result satisfies {@code enough}.
      *
      * @return how far it came
      * @throws TrialFailure when the simulator itself fails, after the results of all seeds before
-     * @throws InterruptedException when the calling thread is interrupted; what was handed over stays true
+     * @throws InterruptedException if the calling thread is interrupted; results already delivered stay valid
      */
     public Progress run(Seeds seeds, Predicate<TrialResult> enough, Listener listener) throws InterruptedException {
         var words = new LinkedBlockingQueue<Word>();

@@ -67,7 +67,7 @@ final class World {
     final ClusterSpec spec;
     final VirtualPatroni patroni;
 
-    /** Of which the cluster is a standby, at first. */
+    /** The upstream, if the cluster starts as a standby cluster. */
     final Optional<OutsidePrimary> outside;
 
     /** What was declared when the cluster was built. */
@@ -294,24 +294,24 @@ final class World {
         return places;
     }
 
-    /** Whether it is one that accepts no writes, until somebody declares otherwise. */
+    /** Whether it is still declared as a standby cluster. */
     boolean isStandby() {
         return outside.isPresent() && !independent;
     }
 
-    /** It is declared to be a standby of nobody any more. */
+    /** Records that it was declared without an upstream. */
     void becomeIndependent() {
         independent = true;
     }
 
-    /** What the next cluster of that name is declared like. */
+    /** The settings for a new cluster with the same name. */
     ClusterSettings inherited() {
         return independent ? spec.settings().withInterior(Interior.NONE) : spec.settings();
     }
 
     /**
-     * Whether one server takes writes under the key and all others stream from it, or by way of another; in a standby cluster that one streams
-     * from outside.
+     * Whether one server is writable and holds the leader key, and all others stream from it, directly or by cascade.
+     * In a standby cluster that server streams from the upstream instead.
      */
     boolean isWhole() {
         Node leader = null;
@@ -349,7 +349,7 @@ final class World {
         return etcd.holder().filter(leader.instance().value()::equals).isPresent();
     }
 
-    /** Also by way of the one that it is declared to stream from. */
+    /** Directly, or through its {@code replicatefrom}. */
     private boolean isFollowing(Node node, Node leader) {
         return node.postgres().isStreamingFrom(leader.instance())
                 || spec.instances().stream()

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How things are in a world, for the checkers.
+ * The final state of a simulated world, for the checkers.
  *
  * @param rereads whether the journal is read once more through the production codec
  */

@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The inventory in which a user would declare the cluster of a trial, where members differ. It has to be read as it is meant: what is lost on the
- * way to the orchestrators no trial would miss.
+ * Writes an inventory for a trial's cluster, with differing members, and checks how it is parsed. Trials bypass the
+ * parser, so they would not notice a lost setting.
  */
 final class WrittenDeclaration {
 
     private static final String FILE = "trial.yml";
 
-    /** One way in which a member differs from others: as it is written, and what that means. */
+    /** A member's setting as written, and its expected meaning. */
     private record Difference(String written, InstanceTags meant) {}
 
     private static final List<Difference> DIFFERENCES = List.of(
@@ -88,7 +88,7 @@ final class WrittenDeclaration {
         return role.name().toLowerCase(Locale.ROOT);
     }
 
-    /** What is read otherwise than it is written, if anything is. */
+    /** What is parsed differently from what was written, if anything. */
     Optional<String> complaint() {
         return switch (InventoryParser.parse(FILE, text, Map.of())) {
             case InventoryReading.Refused refused -> Optional.of("it is refused: " + refused.errors());

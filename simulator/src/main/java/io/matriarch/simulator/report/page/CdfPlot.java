@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
 
-/** A cumulative distribution: how many of all were so long, or lost so much, at most. The promise is a line not to be crossed. */
+/** Plots a cumulative distribution of outages or losses, with the bound as a line. */
 final class CdfPlot {
 
     private static final double WIDTH = 440;
@@ -22,7 +22,7 @@ final class CdfPlot {
     private final long bound;
     private final Labels words;
 
-    /** What the plot is called, and how its values are said. */
+    /** The plot's labels and the format of its values. */
     private record Labels(String name, String boundName, String xLabel, String yLabel, LongFunction<String> value) {}
 
     private CdfPlot(Distribution distribution, Axis axis, long bound, Labels words) {
@@ -112,7 +112,7 @@ final class CdfPlot {
         return words.value().apply(value);
     }
 
-    /** Everything right of the promise. */
+    /** Shades the area beyond the bound. */
     private void forbidden(Markup page) {
         var x = axis.at(bound);
         page.empty(

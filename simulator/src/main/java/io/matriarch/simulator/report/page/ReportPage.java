@@ -12,7 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** The page, from the verdict down to the small print. */
+/** Writes {@code report.html}. */
 public final class ReportPage {
 
     private ReportPage() {}

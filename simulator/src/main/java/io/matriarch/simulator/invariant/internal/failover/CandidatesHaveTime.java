@@ -24,16 +24,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who was chosen to lead has time to do so, whoever waits for it:
- * <ul>
- *   <li>nobody is given up that leads and can say so;
- *   <li>nor does an orchestrator give anybody up that has just begun and can hardly have heard it, unless another leads or led a moment ago,
- *       or has more WAL.
+ * A candidate gets time for its promotion: <ul>
+ * <li>the change is not aborted while the candidate is primary and can report that;
+ * <li>nor by an orchestrator that has only just started, unless another instance is or recently was primary, or has
+ *     more WAL.
  * </ul>
  */
 public final class CandidatesHaveTime implements Checker {
 
-    /** So long it may take until who leads has said so. */
+    /** The longest time until a new primary has reported. */
     private static final long SAID_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** The shortest time that a candidate has. */
@@ -46,7 +45,7 @@ public final class CandidatesHaveTime implements Checker {
     private final Verdicts verdicts;
     private final Decisions decisions;
 
-    /** When the actor of each orchestrator last began, and nothing had been heard. */
+    /** When each orchestrator's actor last started, without any reports. */
     private final Map<String, Long> begun = new HashMap<>();
 
     private final Map<InstanceId, Long> writableSince = new HashMap<>();
@@ -108,7 +107,7 @@ public final class CandidatesHaveTime implements Checker {
         }
     }
 
-    /** Who is waited for: at a switchover nobody is before the old leader has stopped. */
+    /** The candidate that is waited for; in a switchover only once the old primary has stopped. */
     private static Optional<InstanceId> awaited(LeadershipChange change) {
         return switch (change) {
             case LeadershipChange.Failover failover -> Optional.of(failover.to());
@@ -126,7 +125,7 @@ public final class CandidatesHaveTime implements Checker {
                 : Long.MAX_VALUE;
     }
 
-    /** Its agent may not see its server, or nobody may hear it: what a network loses several times in a row comes seconds later. */
+    /** Its agent may not reach its server, or repeated packet loss may delay its report by seconds. */
     private boolean canSay(long atNanos, InstanceId candidate) {
         return scene.troubles().felt(atNanos, SAID_NANOS).stream()
                 .noneMatch(trouble -> trouble.hits(candidate) || trouble.fault() instanceof Fault.NetworkLossy);

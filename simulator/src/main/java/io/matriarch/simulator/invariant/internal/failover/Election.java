@@ -19,16 +19,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A choice of a new leader and what was known when it was made, judged anew.
+ * The choice of a new primary with what was known at the time, evaluated independently of the product.
  *
- * @param timeline the one that the leader wrote
+ * @param timeline the old primary's
  * @param forkedAt where that begins
  * @param mayLackBytes how far the chosen one may be behind
  * @param known the last report of each instance
- * @param leadersEnd where the leader's WAL ended when it last said so: while it comes up it says nothing of it, and has lost nothing
+ * @param leadersEnd the old primary's last reported WAL position; it reports none while it starts
  * @param mustHave the end of the old leader's WAL, when the chosen one has to have all of it
- * @param tried who was to lead already and did not, the last one last: they come after all others
- * @param surelyThere who was in touch for certain, so that there was no reason to pass over it
+ * @param tried candidates whose promotion failed, in order; they rank last
+ * @param surelyThere whether an instance was certainly connected, and so had to be considered
  */
 record Election(
         ClusterState state,
@@ -43,7 +43,7 @@ record Election(
         List<InstanceId> tried,
         Predicate<InstanceId> surelyThere) {
 
-    /** What speaks against the choice. */
+    /** Why the choice is wrong, if it is. */
     Optional<String> complaint() {
         return objection(chosen)
                 .map(why -> "%s was chosen although %s".formatted(chosen, why))
@@ -51,7 +51,7 @@ record Election(
                 .or(this::better);
     }
 
-    /** Who had all of the leader's WAL, and could have led at once. */
+    /** A standby that had all of the primary's WAL and could have been promoted at once. */
     Optional<InstanceId> heir() {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()) && !tried.contains(id))
@@ -125,7 +125,7 @@ record Election(
                 Objects.requireNonNull(known.get(chosen)));
     }
 
-    /** Why {@code id} may not lead, by the reports alone. */
+    /** Why {@code id} is not eligible, by the reports alone. */
     private Optional<String> objection(InstanceId id) {
         var instance = state.instance(id);
         var server = Optional.ofNullable(known.get(id));
@@ -141,7 +141,7 @@ record Election(
                             instance.get().spec(),
                             instance.get().task()));
         }
-        // An operator who forces it takes even that one, where there is no other.
+        // A forced failover accepts any lag if there is no better candidate.
         var mayLackAnything = mayLackBytes == Long.MAX_VALUE && id.equals(chosen);
         var mayBeStopped = mayLackAnything
                 && server.get().state() == ServerState.STOPPED
@@ -173,21 +173,21 @@ record Election(
         return olderTimeline(id).isPresent();
     }
 
-    /** Whether it was not there for the timeline before either: where its WAL and the leader's part nobody knows. */
+    /** Whether it is two or more timelines behind, so that the point where its WAL diverges is unknown. */
     private boolean isLeftBehind(InstanceId id) {
         return olderTimeline(id)
                 .filter(own -> own.value() + 1 != timeline.value())
                 .isPresent();
     }
 
-    /** Its timeline, when that is not the leader's any more. */
+    /** Its timeline, if that is older than the primary's. */
     private Optional<Timeline> olderTimeline(InstanceId id) {
         return Optional.ofNullable(known.get(id))
                 .flatMap(PostgresReport::timeline)
                 .filter(own -> own.compareTo(timeline) < 0);
     }
 
-    /** What it has of the leader's WAL: who was still on the timeline before has nothing of what came after the fork. */
+    /** How much of the primary's WAL it has. On the previous timeline that ends at the fork. */
     private Lsn shared(InstanceId id) {
         return isOnAnOlderTimeline(id) ? position(id).min(forkedAt) : position(id);
     }

@@ -24,15 +24,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failover whose candidate does not take the leader key is given up, while there are faults, too: outages of several faults are out
- * of every other bound. Not asked while etcd, the orchestrators themselves, their journal or their clocks are disturbed. And so is one
- * whose old leader is heard to accept writes again under its lease, and has not heard of it.
+ * A failover is aborted if its candidate does not acquire the leader key, or if the old primary reports that it accepts
+ * writes again under its lease and in its old epoch. This also holds during concurrent faults, where no other bound
+ * applies. Not checked during faults of etcd, the orchestrators, their journal or their clocks.
  */
 public final class FailoversAreGivenUp implements Checker {
 
     private static final long MARGIN_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** Whoever hears something goes by it by then. */
+    /** The time within which a received report is acted on. */
     private static final long TAKEN_IN_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Scene scene;
@@ -42,7 +42,7 @@ public final class FailoversAreGivenUp implements Checker {
     private long sinceNanos;
     private @Nullable FailoverStarted underWay;
 
-    /** Since when its old leader has been heard to be back; {@link Scene#NEVER} when it has not. */
+    /** Since when the old primary reports that it is back; {@link Scene#NEVER} if it does not. */
     private long backSinceNanos = Scene.NEVER;
 
     public FailoversAreGivenUp(Scene scene, Verdicts verdicts, Duration rto) {
@@ -106,7 +106,9 @@ public final class FailoversAreGivenUp implements Checker {
         }
     }
 
-    /** Because of a suspicion, and not by an operator, nor by its standbys, who have pledged: those may. */
+    /**
+     * Whether it is replaced on a suspicion. A failover by an operator, or after its standbys were detached, may go on.
+     */
     private boolean isReplaced(FailoverStarted started, InstanceId instance) {
         return started.from().filter(instance::equals).isPresent()
                 && !started.to().equals(instance)
@@ -126,7 +128,7 @@ public final class FailoversAreGivenUp implements Checker {
         candidate = null;
     }
 
-    /** Whether nobody may notice, or be able to write it down, because of that. */
+    /** Whether the fault may keep orchestrators from noticing a problem or recording a decision. */
     public static boolean disturbs(Trouble trouble) {
         return switch (trouble.fault()) {
             case Fault.OrchestratorCrashed _,

@@ -25,14 +25,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * No failover without a fault: a failover is decided only while a fault that can cost the leader its writes lasts, or has ended not
- * long before, or after an operator's command; also after a switchover that was given up, for it had stopped the leader. Such a
- * fault hits the leader's node, the network or etcd. What hits other nodes, the orchestrators, their journal or their clocks is no
- * reason to replace a leader, unless it hits several standbys for which writes wait. Nor is a leader suspected out of the blue. Who is confirmed in a new epoch replaces nobody.
+ * A failover is decided only during or soon after a fault that can stop the primary's writes, an operator's command, or
+ * an aborted switchover. Such a fault hits the primary's host, the network or etcd. Faults of other hosts,
+ * orchestrators, their journal or their clocks do not count, unless they hit several synchronous standbys. A primary is
+ * also not suspected without a fault. Confirming it in a new epoch is no failover.
  */
 public final class NoFailoverWithoutAFault implements Checker {
 
-    /** What a fault has led to may take as long as this to come to an end: several attempts, one after the other. */
+    /** The effects of a fault can last this long, over several attempts. */
     private static final Duration AFTERMATH = Duration.ofSeconds(30);
 
     private final Scene scene;
@@ -42,7 +42,10 @@ public final class NoFailoverWithoutAFault implements Checker {
     private final long restartNanos;
     private Optional<Long> givenUpNanos = Optional.empty();
 
-    /** In which the standbys of a leader were last taken away with several of them in trouble: whatever is declared then, somebody has to lead. */
+    /**
+     * The last epoch in which standbys were detached while several of them had faults. That failover has to finish,
+     * whatever is declared afterwards.
+     */
     private Optional<Epoch> deserted = Optional.empty();
 
     /**
@@ -91,7 +94,7 @@ public final class NoFailoverWithoutAFault implements Checker {
         }
     }
 
-    /** What had begun may have stopped the leader, and somebody has to lead. */
+    /** An aborted change may have stopped the primary, so a failover has to follow. */
     private boolean isGivenUp(ClusterEvent event) {
         return event instanceof SwitchoverAbandoned
                 || event instanceof FailoverAbandoned
@@ -103,12 +106,12 @@ public final class NoFailoverWithoutAFault implements Checker {
                                 .isPresent());
     }
 
-    /** Wherever it is: a suspicion does no harm, and what another node suffers can be felt by a leader that has just taken over. */
+    /** A fault on any host counts: a suspicion is harmless, and another host's fault can affect a new primary. */
     private boolean mayLookUnwell(long atNanos) {
         return scene.troubles().all().stream()
                 .filter(trouble -> isFelt(trouble, atNanos))
                 .anyMatch(trouble -> trouble.fault() instanceof Fault.OnNodes
-                        // Agents hang up on the one that came first, which takes its time to be back.
+                        // Agents disconnect the first orchestrator, which needs time to reconnect.
                         || trouble.fault() instanceof Fault.TwoOrchestrators
                         || trouble.fault() instanceof Fault.OrchestratorsCutFromHosts
                         || trouble.fault() instanceof Fault.OldAgent
@@ -122,7 +125,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                                 && atNanos - order.atNanos() <= graceNanos);
     }
 
-    /** Who has a leader restarted wants it to lead on; another may only when that takes too long. */
+    /** A requested restart justifies a failover only if it takes too long. */
     private boolean mayEndALeadership(ClusterCommand command, long agoNanos) {
         return switch (command) {
             case ClusterCommand.Failover _, ClusterCommand.Switchover _, ClusterCommand.Restore _ -> true;
@@ -162,7 +165,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                                 && !isToBeSatOut(trouble, atNanos));
     }
 
-    /** A server that does not answer, or whose commits hang, may do so for a moment. With its leader there, nobody is replaced for that. */
+    /** A short hang of the server or its commits is no reason for a failover in async mode. */
     private boolean isToBeSatOut(Trouble trouble, long atNanos) {
         if (trouble.fault() instanceof Fault.Restart) {
             return atNanos - trouble.beganNanos() < restartNanos;
@@ -176,7 +179,10 @@ public final class NoFailoverWithoutAFault implements Checker {
                 && scene.troubles().all().stream().noneMatch(other -> other.fault() instanceof Fault.DurabilityChanged);
     }
 
-    /** In quorum mode a leader writes nothing without its standbys. When several are in trouble, it may as well be the one that is cut off. */
+    /**
+     * In quorum mode a primary cannot commit without standbys. If several have faults, it looks as if the primary were
+     * isolated.
+     */
     private boolean isDeserted(long atNanos, Optional<InstanceId> leader) {
         return scene.journal().filter(ClusterState::isQuorum).stream()
                         .flatMap(state -> state.instances().keySet().stream())
@@ -187,12 +193,12 @@ public final class NoFailoverWithoutAFault implements Checker {
                 > 1;
     }
 
-    /** WAL that is taken from the leader is gone for whoever has to connect again. */
+    /** WAL that is removed from the primary affects every standby that reconnects. */
     private static boolean mayKeepFromStreaming(Trouble trouble, InstanceId standby) {
         return trouble.hits(standby) || trouble.fault() instanceof Fault.WalRemoved;
     }
 
-    /** What nobody could act on while it was felt is acted on afterwards: it is felt for as long as that would be. */
+    /** A fault that occurred while no decision was possible stays relevant until the grace period after that time. */
     private boolean isFelt(Trouble trouble, long atNanos) {
         return trouble.isFelt(atNanos, graceNanos)
                 || scene.troubles().all().stream()
@@ -202,7 +208,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                                 && trouble.isFelt(Math.max(trouble.beganNanos(), pause.beganNanos()), graceNanos));
     }
 
-    /** A suspicion has to be written, and by somebody. */
+    /** A suspicion needs a running orchestrator and a writable journal. */
     private static boolean letsNobodyAct(Trouble trouble) {
         return trouble.fault() instanceof Fault.JournalDown
                 || trouble.fault() instanceof Fault.OrchestratorCrashed
@@ -211,7 +217,7 @@ public final class NoFailoverWithoutAFault implements Checker {
 
     private static boolean isAReason(Trouble trouble, Optional<InstanceId> leader) {
         return switch (trouble.fault()) {
-            // It is a process of whoever leads.
+            // The WAL sender runs on the primary.
             case Fault.WalSenderHung _ -> true;
             case Fault.OnNodes _ -> leader.filter(trouble::hits).isPresent();
             case Fault.NetworkLossy _,
@@ -220,7 +226,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                     Fault.EtcdQuorumLost _,
                     Fault.EtcdAmbiguous _ -> true;
             case Fault.Switchover _, Fault.ForcedFailover _, Fault.ParametersChanged _ -> true;
-            // Who follows the one before has to stop for a rewind.
+            // A leader that followed the former upstream has to stop for a rewind.
             case Fault.UpstreamReplaced _ -> true;
             case Fault.ClockStepped _,
                     Fault.EtcdLeaderChanged _,

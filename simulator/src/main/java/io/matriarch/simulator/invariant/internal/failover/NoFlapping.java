@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * No flapping: the leader changes no more often than faults begin and end and operators ask for it; it never changes back within
- * ten seconds with none of that between, unless its event says what for, such as other parameters; and once all is healed, and has had ten seconds to settle, no server ends and no data is
- * replaced again and again.
+ * The primary changes no more often than faults begin and end and operators give commands. It does not change back
+ * within ten seconds without such a cause or a recorded reason. From ten seconds after the last fault, no server exits
+ * and no data directory is replaced repeatedly.
  */
 public final class NoFlapping implements Checker {
 

@@ -31,33 +31,29 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Nobody replaces a leader that may still live. That it did not live after all is luck, so the decision itself is judged, by what its
- * event says and what the orchestrator had heard:
- * <ul>
- *   <li>none is made while the cluster is paused, unless an operator orders it or it confirms who holds the leader key;
- *   <li>a leader out of reach is not replaced while it holds the leader key, nor while etcd does not say who does, unless an operator
- *       orders it;
- *   <li>nor, whoever orders it and unless it was fenced, while a standby says that it still receives WAL,
- *   <li>nor, unless an operator orders it, while one has promised the leader to take no leader key, so that it may go on without etcd,
- *   <li>or while its host can surely be reached, so that it could be fenced;
- *   <li>nobody is killed over SSH who holds the leader key;
- *   <li>who is said to have been fenced was, and has not accepted writes since;
- *   <li>who is said to have stopped for its successor accepts no writes, and has promised to accept none: one that has merely crashed may
- *       start again.
+ * A primary that may still accept writes is not replaced. The decision itself is checked, against its event and the reports received, so that a lucky outcome does not hide a bug: <ul>
+ * <li>no failover in a pause, unless an operator orders it or it confirms the holder of the leader key;
+ * <li>an unreachable primary is not replaced while it holds the leader key or the holder is unknown, unless ordered;
+ * <li>without fencing it is not replaced while a standby still receives WAL, while its host is certainly reachable, or,
+ *     unless ordered, while a failsafe acknowledgement is valid;
+ * <li>the holder of the leader key is not killed over SSH;
+ * <li>a primary that is recorded as fenced was fenced, and has accepted no writes since;
+ * <li>one that is recorded as stopped for a switchover accepts no writes and has persisted the new epoch, since a crashed
+ *     server could restart.
  * </ul>
- * Whose standbys have pledged is replaced whether it lives or not ({@link TheMostAdvancedOfThePledgedLeads}); what counts then is when
- * they are asked to: not while the cluster is paused, nor, where the leader is out of reach, while one of them still receives WAL, unless
- * its agent has not renewed the lease for {@code pg_rto} less a promotion.
+ * Detached standbys make a failover safe in any case ({@link TheMostAdvancedOfThePledgedLeads}). There the request to
+ * detach is checked: not in a pause, and not while a standby receives WAL from an unreachable primary, unless its agent
+ * has not renewed the lease for {@code pg_rto} less a promotion.
  */
 public final class OldLeaderIsGone implements Checker {
 
-    /** So long nothing may have stood between an orchestrator and a host for it to be reached surely. */
+    /** A host counts as certainly reachable after this long without a fault on the path to it. */
     private static final long REACHED_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** So long after somebody has taken the leader key orchestrators know, whatever became of their watch. */
+    /** Orchestrators know a new holder of the leader key by then, even if their watch broke. */
     private static final long HEARD_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** A word may be a little older when it is weighed than when it came. */
+    /** A report ages a little between its arrival and the decision. */
     private static final long WEIGHING_NANOS = Duration.ofMillis(100).toNanos();
 
     private final Scene scene;
@@ -192,7 +188,10 @@ public final class OldLeaderIsGone implements Checker {
         return gone > 0 && decisions.lastNanos() - gone >= withoutKey.toNanos() * 9 / 10;
     }
 
-    /** Parameters that were declared go round all the same. Agents are bound only by a pause in etcd ({@link io.matriarch.simulator.invariant.internal.journal.DecisionsReachTheJournal}). */
+    /**
+     * A rollout continues in a pause. Agents are bound only by a pause that is stored in etcd, which
+     * DecisionsReachTheJournal checks.
+     */
     private void judgePause(long atNanos, InstanceId from, Grounds grounds) {
         if (!grounds.ordered()
                 && !scene.forks().isByAgent()
@@ -203,13 +202,16 @@ public final class OldLeaderIsGone implements Checker {
         }
     }
 
-    /** What a standby has said last of a leader. */
+    /** Whether a standby's last report shows the primary alive. */
     @FunctionalInterface
     private interface Testimony {
         boolean speaksFor(InstanceId leader, InstanceId standby, Hearsay.Word word);
     }
 
-    /** A standby that had just said so, however much was counted of what came while the journal wrote. */
+    /**
+     * A standby whose last report passes the test, whichever of the reports that arrived during a journal write were
+     * considered.
+     */
     private Optional<InstanceId> whoSays(String writer, InstanceId leader, Testimony testimony) {
         var witness = Optional.<InstanceId>empty();
         for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
@@ -227,7 +229,7 @@ public final class OldLeaderIsGone implements Checker {
         return witness;
     }
 
-    /** Whether it has promised the leader to take no leader key, and keeps to that still. */
+    /** Whether its failsafe acknowledgement to the primary is still valid. */
     private boolean isBound(InstanceId leader, InstanceId standby, Hearsay.Word word) {
         return decisions.isSurelyThere(standby, word, decisions.lastNanos())
                 && word.report()

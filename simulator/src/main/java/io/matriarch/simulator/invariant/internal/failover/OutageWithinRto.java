@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * RTO <= {@code pg_rto} for faults in scope: no outage that counts is longer, one that goes on at the end of a trial included. Where all is as
- * it was measured and a single fault is all that there is, it costs no more than such a fault does ({@link UsualOutage}).
+ * No outage in scope exceeds {@code pg_rto}, including one that is open at the end of a trial. With default settings
+ * and a single fault, the tighter limit of {@link UsualOutage} applies too.
  */
 public final class OutageWithinRto implements Checker {
 
@@ -31,9 +31,7 @@ public final class OutageWithinRto implements Checker {
     private final Bounds bounds;
     private final boolean usual;
 
-    /**
-     * @param usual whether settings and times are those by which it is known what a fault costs
-     */
+    /** @param usual whether settings and latencies are the defaults, for which each fault's outage is known */
     public OutageWithinRto(Troubles troubles, Verdicts verdicts, Bounds bounds, boolean usual) {
         this.troubles = troubles;
         this.outages = new Outages(troubles);
@@ -86,7 +84,7 @@ public final class OutageWithinRto implements Checker {
                                 && outage.total().minus(before).compareTo(bounds.rto()) <= 0);
     }
 
-    /** What the only fault that there was may cost; empty when there were others, or nobody knows. */
+    /** The limit for the trial's only fault; empty if there were others, or it has no limit. */
     private Optional<Duration> most() {
         var faults = new ArrayList<>(troubles.all());
         if (usual && faults.size() == 2) {
@@ -98,7 +96,10 @@ public final class OutageWithinRto implements Checker {
         return usual && faults.size() == 1 ? most(faults.getFirst().fault()) : Optional.empty();
     }
 
-    /** What costs nothing alone does not either while the durability mode changes. Then all standbys reconnect, so removed WAL is missed by all. */
+    /**
+     * A fault that causes no outage alone causes none during a change of durability mode either. Removed WAL is the
+     * exception, because all standbys reconnect then.
+     */
     private static boolean harmless(Fault fault) {
         return !(fault instanceof Fault.WalRemoved)
                 && UsualOutage.of(fault.kind()).filter(UsualOutage.NONE::equals).isPresent();

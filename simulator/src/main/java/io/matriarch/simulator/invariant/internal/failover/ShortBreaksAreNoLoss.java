@@ -28,18 +28,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A standby that does not stream for a moment is not lost: in quorum mode it would not be counted just when it is needed. So none is called
- * lost, and none is counted no more, that has said a moment before that it streams from the leader, which has confirmed it; and nobody at all
- * before there was time to come to a new leader. When all are gone, writes go on waiting for them, unless {@code pg_sync_strict} is false. Nor has one joined that the leader has not confirmed: who only says so himself may lack anything.
+ * A standby that stops streaming for a moment is neither recorded as unavailable nor removed from the synchronous set,
+ * which would drop it just when it is needed. That holds if it reported streaming a moment before and the primary
+ * confirmed it, and for all standbys right after a change of primary. If all are gone, commits keep waiting unless
+ * {@code pg_sync_strict} is false. Also, a standby joins only after the primary has confirmed that it streams.
  */
 public final class ShortBreaksAreNoLoss implements Checker {
 
     private static final long MOMENT_NANOS = Duration.ofMillis(1_200).toNanos();
 
-    /** An agent that has spoken within it was in touch, if it had been. */
+    /** A report this recent shows that the agent is connected. */
     private static final long IN_TOUCH_NANOS = Duration.ofMillis(700).toNanos();
 
-    /** What comes in while somebody decides is thought of next. */
+    /** A report that arrives during a decision counts only for the next one. */
     private static final long TAKEN_IN_NANOS = Duration.ofMillis(5).toNanos();
 
     /** A standby that has been dropped several times counts as lagging for a minute. */
@@ -133,14 +134,14 @@ public final class ShortBreaksAreNoLoss implements Checker {
         return Declared.toGoOnAlone(state.settings()) && hasCause && (lags || isLost);
     }
 
-    /** One in the primary's zone is counted only until those of another zone are. */
+    /** A standby in the primary's zone is synchronous only until those of another zone are. */
     private static boolean yieldsToAnotherZone(ClusterState state, InstanceId gone, StandbySet next) {
         var primary = state.leader().orElseThrow().instance();
         return DeclaredZones.isTooNear(state, primary, gone)
                 && next.standbys().stream().noneMatch(id -> DeclaredZones.isTooNear(state, primary, id));
     }
 
-    /** Who never leads is counted only until others are there. */
+    /** A standby that cannot be promoted is synchronous only until others are available. */
     private static boolean mayBeCounted(ClusterState state, InstanceId instance) {
         return state.instance(instance)
                 .filter(known -> known.task().isEmpty() && Declared.toLead(known.spec()))
@@ -156,7 +157,7 @@ public final class ShortBreaksAreNoLoss implements Checker {
     private void judge(long atNanos, String writer, ClusterState state, InstanceId standby, String what) {
         var decided = decisions.lastNanos();
         var leader = state.leader();
-        // After a fork, the journal's leader is not the one that this decider went by.
+        // In a fork, the journal's primary may not be the one that this decider knew.
         if (leader.isEmpty() || scene.forks().isOpen()) {
             return;
         }
@@ -181,7 +182,7 @@ public final class ShortBreaksAreNoLoss implements Checker {
                 .anyMatch(at -> isConfirmed(orchestrator, state, leader, standby, at));
     }
 
-    /** Whether the leader was in touch, and its last word then was that the standby streams. */
+    /** Whether the primary was connected, and its last report then listed the standby as streaming. */
     private boolean isConfirmed(
             String orchestrator, ClusterState state, Leadership leader, InstanceId standby, long atNanos) {
         return scene.hearsay()
@@ -191,7 +192,7 @@ public final class ShortBreaksAreNoLoss implements Checker {
                 .isPresent();
     }
 
-    /** One that has a connection and nothing of the leader's timeline yet has not streamed. */
+    /** A connection without any WAL of the primary's timeline does not count. */
     private static boolean streams(AgentReport report, Leadership leader) {
         return report.postgres().timeline().filter(leader.timeline()::equals).isPresent()
                 && report.postgres()
@@ -200,7 +201,7 @@ public final class ShortBreaksAreNoLoss implements Checker {
                         .isPresent();
     }
 
-    /** Whether the leader has it stream; in quorum mode only who has come in its epoch counts. */
+    /** Whether the primary lists it as streaming; in quorum mode, under its name for the primary's epoch. */
     private boolean lists(AgentReport report, ClusterState state, Leadership leader, InstanceId standby) {
         var counted = StandbyName.of(standby, Optional.of(leader.epoch()));
         return scene.isServing(report)

@@ -20,12 +20,12 @@ import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 
 /**
- * A leader of which no orchestrator hears anything any more is suspected, whatever came of its silences before: nothing else leads to a failover.
- * But not for a silence that is shorter than what may be lost without a fault: one missed heartbeat is none.
+ * A primary that stops reporting is suspected, whatever became of earlier silences, since only a suspicion leads to a
+ * failover. One missed report is too short a silence for that.
  */
 public final class SilenceIsNoticed implements Checker {
 
-    /** Longer than the most that is given to a leader after its orchestrator had heard nobody. */
+    /** Longer than the most that a primary is given after its orchestrator has had no reports at all. */
     private static final long NOTICED_NANOS = Duration.ofSeconds(25).toNanos();
 
     private final Scene scene;

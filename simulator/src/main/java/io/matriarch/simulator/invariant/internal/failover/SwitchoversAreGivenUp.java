@@ -24,23 +24,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An operator's wish costs clients nothing where it cannot be had. A switchover is given up, so that a failover can begin or the leader goes on:
- * <ul>
- *   <li>when its leader accepts no writes any more before it was told to stop;
- *   <li>when its successor does not stream by then, or the leader has lost the leader key;
- *   <li>when the leader has not stopped in time after that, or nobody holds the leader key any more.
+ * A switchover that cannot succeed is aborted, so that the primary continues or a failover can begin: <ul>
+ * <li>if the primary stops accepting writes before it is told to stop;
+ * <li>if by then the successor does not stream, or the primary has lost the leader key;
+ * <li>if afterwards the primary does not stop in time, or no instance holds the leader key.
  * </ul>
- * And it goes on as soon as the leader has said that it has stopped, by whatever clock.
+ * It proceeds as soon as the primary reports that it has stopped, whatever the clocks say.
  */
 public final class SwitchoversAreGivenUp implements Checker {
 
-    /** What orchestrators need to notice that somebody is gone. */
+    /** The time that an orchestrator needs to notice a loss. */
     private static final long NOTICED_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** A leader that has ended may be back at once. */
+    /** A primary that has exited may restart at once. */
     private static final long WITHOUT_WRITES_NANOS = Duration.ofSeconds(15).toNanos();
 
-    /** Whoever hears something goes by it by then. */
+    /** The time within which a received report is acted on. */
     private static final long TAKEN_IN_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final long TAKEOVER_NANOS = Duration.ofSeconds(30).toNanos();
@@ -54,7 +53,7 @@ public final class SwitchoversAreGivenUp implements Checker {
     private long stepNanos;
     private long writtenNanos;
 
-    /** When its leader was first heard to have stopped for it; {@link Scene#NEVER} before. */
+    /** When the old primary first reported that it has stopped; {@link Scene#NEVER} before. */
     private long saidNanos = Scene.NEVER;
 
     public SwitchoversAreGivenUp(Scene scene, Verdicts verdicts, Duration rto) {
@@ -140,7 +139,7 @@ public final class SwitchoversAreGivenUp implements Checker {
         }
     }
 
-    /** Whether what is decided may not come into the journal because of that. */
+    /** Whether the fault may keep a decision out of the journal. */
     private static boolean keepsSilent(Trouble trouble) {
         return trouble.fault() instanceof Fault.JournalDown
                 || trouble.fault() instanceof Fault.JournalSlow

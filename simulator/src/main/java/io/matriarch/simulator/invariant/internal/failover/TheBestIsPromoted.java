@@ -50,22 +50,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Who is promoted is the best eligible candidate known at the decision, recomputed from the reports that the deciding orchestrator
- * had heard by then:
- * <ul>
- *   <li>the chosen one was in reach, a running standby of the leader's history, a member that may lead and that nothing was being done to,
- *       and lacked no more than {@code pg_rpo} of the most WAL that anybody was known to have, unless an operator forced it, or what a standby
- *       cluster lacks comes again from outside;
- *   <li>nobody else who was all that, was surely in touch, had room on its disk and had not been tried in vain had more WAL, nor, with the same, a higher {@code failover_priority};
- *   <li>when the leader's agent had said where its WAL ends, the first choice has all of it;
- *   <li>who was chosen is marked so in the event, and what it says of the candidates is what they had said of themselves; none of them is
- *       said to lack less than was known;
- *   <li>who is declared offline, or tagged {@code nofailover}, never takes the leader key, whoever wants it;
- *   <li>a leader whose server has ended is restarted where it is only if nobody could have led at once with all of its WAL.
+ * The promoted standby is the best eligible candidate, recomputed from the reports that the decider had received: <ul>
+ * <li>it was a reachable, running standby on the primary's timeline, promotable and without a task, and lagged the most
+ *     advanced known WAL by at most {@code pg_rpo}, except in a forced failover or a standby cluster;
+ * <li>no other such standby that was certainly connected, had disk space and had not failed a promotion had more WAL, or
+ *     the same WAL and a higher {@code failover_priority};
+ * <li>if the primary's agent had reported its end of WAL, the first candidate has all of it;
+ * <li>the event marks the chosen one, quotes the candidates' reports correctly, and understates no lag;
+ * <li>an offline or {@code nofailover} instance never acquires the leader key;
+ * <li>a crashed primary is restarted in place only if no standby with all of its WAL could be promoted at once.
  * </ul>
- * Two choices lose nothing and are always right: the old leader itself, and whoever has taken the leader key meanwhile. A report
- * that came while the actor was busy with the journal may or may not have been counted, so a choice is wrong only when it is wrong
- * however many of those were. When a decision was made is told by the orchestrator's clock: once that was set, nothing is judged.
+ * Choosing the old primary, or an instance that has acquired the leader key meanwhile, is always right. Reports that
+ * arrived during a journal write may or may not have been considered, so a choice is wrong only if it is wrong in every
+ * case. The time of a decision comes from the orchestrator's clock; after that was set, nothing is checked.
  */
 public final class TheBestIsPromoted implements Checker {
 
@@ -87,10 +84,10 @@ public final class TheBestIsPromoted implements Checker {
 
     private final Decisions decisions;
 
-    /** Whether nobody asked for the last switchover. */
+    /** Whether the last switchover was automatic. */
     private boolean ofOwnAccord;
 
-    /** Who was to lead since the leader was suspected and did not, the last one last. */
+    /** The candidates whose promotion failed since the suspicion, in order. */
     private final List<InstanceId> tried = new ArrayList<>();
 
     public TheBestIsPromoted(Scene scene, Verdicts verdicts) {
@@ -102,8 +99,8 @@ public final class TheBestIsPromoted implements Checker {
     /**
      * A choice, as its event tells it.
      *
-     * @param planned whether it is of a switchover: then nobody counts who has said that etcd does not hear it
-     * @param notBeforeNanos what the chosen one had said before that is too old to count
+     * @param planned whether it is a switchover, which excludes candidates that cannot reach etcd
+     * @param notBeforeNanos older reports of the chosen one do not count
      */
     private record Choice(
             InstanceId chosen,
@@ -151,7 +148,7 @@ public final class TheBestIsPromoted implements Checker {
                     leader.get(),
                     new Choice(to, candidates, SWITCHOVER_MAY_LACK, true, true, Optional.empty(), 0));
         }
-        // After a fork the agents do not know of the members that have joined in the journal.
+        // In a fork the agents do not know of the members that have joined in the journal.
         var knowsJournal = !scene.forks().isOpen() || !scene.forks().isByAgent();
         if (event instanceof LeaderRestartOrdered restart && knowsJournal && !decisions.isUntimely(atNanos)) {
             judge(atNanos, writer, leader.get(), restart);
@@ -159,7 +156,7 @@ public final class TheBestIsPromoted implements Checker {
         remember(event);
     }
 
-    /** In quorum mode who may lead depends on more than its WAL; and nobody could take the key while etcd does not answer. */
+    /** Not checked in quorum mode, where eligibility depends on more than WAL, nor while etcd does not answer. */
     private void judge(long atNanos, String writer, Leadership leader, LeaderRestartOrdered restart) {
         var state = scene.journal().orElseThrow();
         if (state.isQuorum() || restart.evidence().stream().anyMatch(Evidence.LeaderKeyUnknown.class::isInstance)) {
@@ -259,7 +256,7 @@ public final class TheBestIsPromoted implements Checker {
                 .orElse(tried);
     }
 
-    /** As the journal tells it, and not as production code reads it. */
+    /** Tracks the events independently of the product's state. */
     private void remember(ClusterEvent event) {
         if (scene.forks().hasForked() && !scene.forks().isByAgent()) {
             return;
@@ -322,7 +319,7 @@ public final class TheBestIsPromoted implements Checker {
                                 fencedNanos.getOrDefault(leader.instance(), 0L)));
     }
 
-    /** Then only the end of its lease has ended its writes, or who killed it: what a standby had before that need not be all. */
+    /** Then only lease expiry or fencing has ended its writes, so a standby's earlier position may be outdated. */
     private static boolean isOutOfReach(List<Evidence> evidence) {
         return evidence.stream().anyMatch(e -> e instanceof Evidence.AgentUnreachable)
                 && evidence.stream().anyMatch(e -> e instanceof Evidence.LeaderKeyAbsent);
@@ -398,8 +395,8 @@ public final class TheBestIsPromoted implements Checker {
     }
 
     /**
-     * Whether the journal tells where the leader parted from the others. One that was promoted by hand did before it had all that it is taken to
-     * have begun with; and of one whose promotion nobody heard of the journal names the timeline before.
+     * Whether the journal has the primary's real fork point. After a manual promotion the fork is earlier than
+     * recorded, and after an unreported one the journal has the previous timeline.
      */
     private boolean knowsWhereItBegan(Leadership leader, String orchestrator) {
         return timelineOf(leader, orchestrator).equals(leader.timeline())
@@ -408,7 +405,7 @@ public final class TheBestIsPromoted implements Checker {
                                 trouble.fault() instanceof Fault.PromotedByHand && trouble.hits(leader.instance()));
     }
 
-    /** The timeline that it really wrote, once that could be heard, whatever was made of it in the journal. */
+    /** The primary's real timeline once it has reported that, whatever the journal records. */
     private Timeline timelineOf(Leadership leader, String orchestrator) {
         var writing = scene.lineage().writing(leader.instance());
         return writing != null
@@ -418,7 +415,9 @@ public final class TheBestIsPromoted implements Checker {
                 : leader.timeline();
     }
 
-    /** Where the leader's own timeline begins. One that was lost before it wrote any has nothing that the others lack. */
+    /**
+     * Where the primary's timeline begins. One that was lost before it wrote any WAL has nothing that the others lack.
+     */
     private Lsn forkOf(Leadership leader) {
         var writing = scene.lineage().writing(leader.instance());
         return writing == null ? NOWHERE : writing.forkedAt();
@@ -437,7 +436,7 @@ public final class TheBestIsPromoted implements Checker {
                         decisions.lastNanos());
     }
 
-    /** Whom the last order to change the leader named. */
+    /** The candidate named in the last failover or switchover command. */
     private Optional<InstanceId> wanted() {
         for (var order : scene.troubles().orders().reversed()) {
             if (order.command() instanceof ClusterCommand.Failover(var candidate, var _)) {
@@ -461,7 +460,7 @@ public final class TheBestIsPromoted implements Checker {
                 && !(planned && ofOwnAccord && !streams(word));
     }
 
-    /** A leader that hands over by itself, for other parameters say, does so to one that streams. */
+    /** An automatic switchover, as in a rollout, needs a streaming successor. */
     private static boolean streams(Hearsay.Word word) {
         return word.report()
                 .postgres()
@@ -470,7 +469,7 @@ public final class TheBestIsPromoted implements Checker {
                 .isPresent();
     }
 
-    /** A leader that is well need not hand over to one that it has only just begun to serve again. */
+    /** A healthy primary need not switch over to a standby that has only just reconnected. */
     private boolean hasJoined(InstanceId id) {
         return scene.journal()
                 .flatMap(state -> state.instance(id))
@@ -478,7 +477,7 @@ public final class TheBestIsPromoted implements Checker {
                 .isPresent();
     }
 
-    /** Where the event says of somebody what nobody has said, or does not say who was chosen. */
+    /** A complaint if the event gives a position that was never reported, or marks the wrong candidate. */
     private Optional<String> misquote(String orchestrator, long decidedNanos, Choice choice) {
         for (var verdict : choice.candidates()) {
             var marked = verdict.verdict() == Verdict.CHOSEN;

@@ -37,11 +37,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * In quorum mode, after a revocation: whoever is said to have pledged has, on disk, and has said so, with the position that counts; and of every set of standbys that may have
- * acknowledged a write, so many have pledged and are no further than who is chosen that it has whatever was acknowledged: n-k+1. Or the
- * old leader, whose record of standbys it is, has pledged itself, with no more WAL than who is chosen, one of them: then it will never
- * acknowledge what that one lacks. Of anybody else nobody knows that its WAL is that leader's. Of those that have the same, one that has room on its
- * disk is not passed over for one that has none, nor, among such, one with a higher {@code failover_priority}.
+ * Checks a failover in quorum mode after the standbys were detached. Each standby that is recorded as detached has
+ * persisted the epoch and reported that position. Of every synchronous set in force, n-k+1 members are detached and not
+ * ahead of the chosen one, so it has every acknowledged write. Alternatively the old primary that owns the record has
+ * detached itself, with no more WAL than the chosen member of its set. Among equal positions, free disk space wins,
+ * then {@code failover_priority}.
  */
 public final class TheMostAdvancedOfThePledgedLeads implements Checker {
 
@@ -65,7 +65,7 @@ public final class TheMostAdvancedOfThePledgedLeads implements Checker {
         this.decisions = new Decisions(scene);
     }
 
-    /** Whether such a choice is judged here, and not by what everybody was known to have. */
+    /** Whether this checker is responsible for that choice, instead of {@link TheBestIsPromoted}. */
     public static boolean judges(FailoverStarted started) {
         return started.evidence().stream().anyMatch(e -> e instanceof Evidence.Pledged);
     }
@@ -137,7 +137,7 @@ public final class TheMostAdvancedOfThePledgedLeads implements Checker {
                                 .formatted(started.to(), chosen.lsn(), set, behind)));
     }
 
-    /** Of each it is said how much it lacks of what the most advanced standby has. */
+    /** Each candidate's recorded lag is its distance from the most advanced standby. */
     private void judgeLags(
             long atNanos,
             RevocationStarted revocation,
@@ -160,13 +160,13 @@ public final class TheMostAdvancedOfThePledgedLeads implements Checker {
         }
     }
 
-    /** Whether the old leader may have counted it: of others nobody knows that its WAL is that leader's. */
+    /** Whether it was in a synchronous set of the old primary. Only then is its WAL known to be that primary's. */
     private static boolean isCounted(InstanceId standby, RevocationStarted revocation) {
         return revocation.standbys().inForce().stream()
                 .anyMatch(set -> set.standbys().contains(standby));
     }
 
-    /** Of those that have the same WAL one was named by an operator, has room on its disk, or is declared to take over rather than others. */
+    /** Among equal positions the order is: named by an operator, free disk space, priority. */
     private void judgePreference(
             long atNanos,
             String writer,

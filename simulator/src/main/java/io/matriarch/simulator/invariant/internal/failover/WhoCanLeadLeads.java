@@ -29,13 +29,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * However many faults there are: where nothing new goes wrong for {@code pg_rto}, clients can write again by then if somebody could have
- * led all the time. That is a standby that nothing has happened to, and that has enough of the WAL, or the old leader when nothing is wrong
- * with it any more; in quorum mode, all standbys together. Clients of a standby cluster want to write from when it is declared to be none any more. Not asked while etcd, the orchestrators, their journal, every way or the way of the clients is disturbed.
+ * After {@code pg_rto} without a new fault, clients can write again if an instance was eligible all that time, however
+ * many faults there were. Eligible means an unaffected standby with enough WAL, or the recovered old primary; in quorum
+ * mode all standbys have to be. For a standby cluster this applies from its promotion on. Not checked during faults of
+ * etcd, the orchestrators, their journal, the whole network or the clients' path.
  */
 public final class WhoCanLeadLeads implements Checker {
 
-    /** What hit a standby is over when it streams again; a copy takes as long as this. */
+    /** The time that a standby needs to stream again after a fault, including a clone. */
     private static final long RECOVERY_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final Scene scene;
@@ -49,8 +50,7 @@ public final class WhoCanLeadLeads implements Checker {
     public WhoCanLeadLeads(Scene scene, Verdicts verdicts, Duration rto) {
         this.scene = scene;
         this.verdicts = verdicts;
-        // A shorter one is promised for single faults only: what it takes to replace an orchestrator does not follow
-        // it.
+        // A shorter pg_rto is promised only for single faults: replacing an orchestrator does not scale with it.
         this.rtoNanos = Math.max(rto.toNanos(), Bounds.USUAL.rto().toNanos());
     }
 
@@ -123,14 +123,14 @@ public final class WhoCanLeadLeads implements Checker {
         }
     }
 
-    /** Then only the leader is known to have everything, and nothing may be lost: an operator has to say that it may. */
+    /** Then only the primary is known to have every commit, and an operator has to accept the loss. */
     private boolean mayHaveWaitedForNobody(Leadership leader) {
         return record == null
                 || record.epoch().isBefore(leader.epoch())
                 || record.inForce().contains(StandbySet.NONE);
     }
 
-    /** The old leader, when nothing is wrong with it any more. */
+    /** The old primary, if it has recovered. */
     private Optional<InstanceId> again(long atNanos, InstanceId leader) {
         return scene.troubles().felt(atNanos, rtoNanos).stream().anyMatch(trouble -> trouble.hits(leader))
                 ? Optional.empty()
@@ -170,11 +170,11 @@ public final class WhoCanLeadLeads implements Checker {
         return scene.hearsay().lastEnd(orchestrator, id);
     }
 
-    /** Whether nobody might lead, or nobody would notice, because of that. */
+    /** Whether the fault may prevent a promotion, or the detection of a failure. */
     public static boolean holdsUp(Scene scene, Trouble trouble) {
         return switch (trouble.fault()) {
 
-            // It leads a standby cluster, and nobody can tell it of another upstream.
+            // A standby leader that no orchestrator reaches cannot learn of a new upstream.
             case Fault.CutFromOrchestrators _ ->
                 scene.outside().isPresent()
                         && scene.holder().filter(trouble::hits).isPresent();
@@ -193,9 +193,9 @@ public final class WhoCanLeadLeads implements Checker {
                     Fault.JournalSlow _,
                     Fault.JournalAmbiguous _,
                     Fault.ClockStepped _,
-                    // Nobody but the last leader may take the key back: whether that one still writes is not known.
+                    // Only the last primary may take the key back, since it may still accept writes.
                     Fault.LeaderKeyOverwritten _,
-                    // While a host answers, its server is to be ended there first.
+                    // A reachable host has to be fenced first.
                     Fault.LoginsBroken _,
                     Fault.Pause _ -> true;
             case Fault.OnNodes _,

@@ -32,12 +32,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the journal says of the times of a change of leader is so, for people judge by it whether {@code pg_rto} was kept, and what took long:
- * <ul>
- *   <li>a leader that is suspected was last well when it last said so;
- *   <li>one whose server is said to have ended did so after that;
- *   <li>a change names when the leader was last well and since when it was suspected, as the suspicion did;
- *   <li>the parts of a complete change last from one of its events to the next.
+ * The times that the journal records for a change of primary are accurate, since operators check {@code pg_rto} by them: <ul>
+ * <li>a suspected primary was last healthy when it last reported so;
+ * <li>a server that is recorded as stopped did stop after that;
+ * <li>a change repeats both times of its suspicion;
+ * <li>each phase of a completed change lasts from one of its events to the next.
  * </ul>
  */
 public final class ChangesAreTimedRight implements Checker {
@@ -45,10 +44,13 @@ public final class ChangesAreTimedRight implements Checker {
     private static final List<Phase> OF_FAILOVER = List.of(Phase.DETECT, Phase.FENCE, Phase.PROMOTE);
     private static final List<Phase> OF_SWITCHOVER = List.of(Phase.CHECKPOINT, Phase.STOP, Phase.PROMOTE);
 
-    /** What is heard is counted within that time. */
+    /** The time within which a received report is processed. */
     private static final long COUNTED_NANOS = Duration.ofMillis(250).toNanos();
 
-    /** An orchestrator that was disturbed so lately may have begun anew, or counts late what it hears. One whose clock was set is long in coming right. */
+    /**
+     * After a fault this recent, an orchestrator may have restarted or process reports late. A clock that was set
+     * counts for the whole trial.
+     */
     private static final long DISTURBED_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final Scene scene;
@@ -116,7 +118,7 @@ public final class ChangesAreTimedRight implements Checker {
         begun.addAll(moments);
     }
 
-    /** A failover after a revocation is the same change. What an operator wants needs no suspicion. */
+    /** A failover after detaching the standbys is the same change. An operator's failover needs no suspicion. */
     private void decided(long atNanos, OperationId operation, List<Instant> named, Instant now) {
         var known = change.filter(operation::equals).isPresent()
                 ? List.copyOf(begun.subList(0, 2))
@@ -154,7 +156,7 @@ public final class ChangesAreTimedRight implements Checker {
         var saidSo = scene.hearsay().orchestratorsOf(writer).stream()
                 .map(by -> scene.hearsay().whenSaid(by, suspected.leader(), scene::isServing))
                 .toList();
-        // Who has not heard it at all says that it was well until now.
+        // An orchestrator without any report records the current time.
         var isSo = saidSo.stream()
                 .anyMatch(moments -> moments.isEmpty()
                         || (moments.stream().anyMatch(at -> at <= named && named - at <= COUNTED_NANOS)

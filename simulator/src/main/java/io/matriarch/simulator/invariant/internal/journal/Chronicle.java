@@ -54,7 +54,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the journal says, read without the production fold: that one is wrong in life and replay alike, if it is wrong. */
+/**
+ * A second implementation of the journal's replay. A bug in the product's would affect live and replayed state alike.
+ */
 final class Chronicle {
 
     private Optional<InstanceId> leader = Optional.empty();
@@ -71,7 +73,7 @@ final class Chronicle {
 
     private Optional<OperationId> promoted = Optional.empty();
 
-    /** What WAL the leader had of the last one's; and what whoever shall lead next has of its. */
+    /** The WAL position at which the primary took over, and that at which the next one will. */
     private Optional<Lsn> begins = Optional.empty();
 
     private Optional<Lsn> inherits = Optional.empty();
@@ -233,7 +235,7 @@ final class Chronicle {
         trust();
     }
 
-    /** What the chosen one has of the leader's timeline; of one that is on another nobody knows. */
+    /** The chosen candidate's position on the primary's timeline; unknown if it is on another. */
     private Optional<Lsn> known(FailoverStarted started) {
         for (var candidate : started.candidates()) {
             if (candidate.instance().equals(started.to())
@@ -272,17 +274,16 @@ final class Chronicle {
         return Optional.ofNullable(declared.get(id)).flatMap(InstanceSpec::zone);
     }
 
-    /** Whether another may be on the way to lead. */
+    /** Whether a change of primary is in progress. */
     boolean isChanging() {
         return change.isPresent();
     }
 
-    /** Whether something is held against the leader. */
     boolean isLeaderSuspected() {
         return suspected;
     }
 
-    /** What {@code state} has otherwise. */
+    /** The first difference from {@code state}. */
     Optional<String> complaint(ClusterState state) {
         var leadership = state.leader();
         return differs("the leader", leadership.map(Leadership::instance), leader)

@@ -14,12 +14,12 @@ import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 import java.time.Duration;
 
 /**
- * Who decides something about a leader does not go by what etcd said of the leader key before it fell silent, nor tell people that it says so
- * now; nor does he tell them that it is silent while it answers.
+ * A decision's evidence does not cite an outdated answer of etcd while etcd is unavailable, and does not call etcd
+ * unavailable while it answers.
  */
 public final class EtcdIsQuotedRight implements Checker {
 
-    /** By then every orchestrator has asked in vain for long enough to say so. */
+    /** By then every orchestrator has noticed that etcd does not answer. */
     private static final long NOTICED_NANOS = Duration.ofSeconds(8).toNanos();
 
     /** By then every orchestrator has had an answer again. */
@@ -69,7 +69,7 @@ public final class EtcdIsQuotedRight implements Checker {
                 && (trouble.fault() instanceof Fault.EtcdFrozen || trouble.fault() instanceof Fault.EtcdQuorumLost);
     }
 
-    /** Whether nothing has kept its answers from an orchestrator for long. */
+    /** Whether no recent fault can have kept etcd's answers from an orchestrator. */
     private boolean isAnswering(long atNanos) {
         return scene.isBuilt()
                 && scene.troubles().felt(atNanos, ANSWERED_NANOS).stream().noneMatch(EtcdIsQuotedRight::mayKeepAnswers);

@@ -41,30 +41,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whoever asks the journal why something was done is told what was so, by what its orchestrator had heard and was asked to do:
- * <ul>
- *   <li>a suspicion says what speaks against the leader;
- *   <li>for as long as an agent is said to be silent nothing was heard of it, and something just before;
- *   <li>the WAL of a server that has ended is said to end where its agent has said so;
- *   <li>a failover was forced by an operator if he gave such a command;
- *   <li>where nobody may lead, it is said of each instance why not;
- *   <li>a candidate is not said to name no obstacle when it has;
- *   <li>a new leader writes on the timeline that it has named, unless it has fallen silent;
- *   <li>who has begun to be counted for acknowledgements is said to stream, and who has ceased to be is said not to.
+ * The reasons in events agree with the reports and commands that the decider had received: <ul>
+ * <li>a suspicion has evidence of a failure;
+ * <li>an agent's recorded silence starts with its last report;
+ * <li>a stopped server's end of WAL is the one that its agent reported;
+ * <li>a failover is recorded as ordered or forced only after such a command;
+ * <li>a refused failover gives a reason for each instance;
+ * <li>a candidate's reported error is not denied;
+ * <li>a new primary's timeline is the one that it reported, unless it has stopped reporting;
+ * <li>the reason for a new synchronous set names each standby that was added or removed.
  * </ul>
  */
 public final class EventsSayWhatIsSo implements Checker {
 
-    /** What is heard is counted within that time. */
+    /** The time within which a received report is processed. */
     private static final long COUNTED_NANOS = Duration.ofMillis(250).toNanos();
 
-    /** An orchestrator that was disturbed so lately may have begun anew, or counts late what it hears. */
+    /** After a fault this recent, an orchestrator may have restarted or process reports late. */
     private static final long DISTURBED_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** Whoever is said to lead by its own word has given it just now. */
+    /** A promotion that is recorded from a report has one this recent. */
     private static final long SILENT_NANOS = Duration.ofMillis(900).toNanos();
 
-    /** Then the figures are those of whole sets of standbys. */
+    /** This refusal gives figures for whole synchronous sets, not for single instances. */
     private static final String OF_PLEDGES = "too-few-pledges";
 
     private final Scene scene;
@@ -115,7 +114,7 @@ public final class EventsSayWhatIsSo implements Checker {
         return switch (fact) {
             case Evidence.AgentUnreachable(var instance, var silence, var seenAt) -> {
                 var lastHeard = Decisions.nanos(seenAt) - silence.toNanos();
-                // What comes while the journal is written waits, and counts as heard after that.
+                // A report that arrives during a journal write counts as received after it.
                 yield isDisturbed(atNanos)
                                 || areOrchestratorsInTrouble(lastHeard)
                                 || wasLastHeardAt(writer, instance, lastHeard)
@@ -142,7 +141,7 @@ public final class EventsSayWhatIsSo implements Checker {
         };
     }
 
-    /** Who has not heard it at all counts from when it began to listen. */
+    /** An orchestrator without any report counts from its own start. */
     private boolean wasLastHeardAt(String writer, InstanceId instance, long nanos) {
         return scene.hearsay().orchestratorsOf(writer).stream()
                 .map(by -> scene.hearsay().whenSaid(by, instance, _ -> true))
@@ -150,7 +149,7 @@ public final class EventsSayWhatIsSo implements Checker {
                         moments.isEmpty() || moments.stream().anyMatch(at -> Math.abs(at - nanos) <= COUNTED_NANOS));
     }
 
-    /** To have another leader of a standby cluster costs nothing, whichever command asks for it; and whoever restores data leads with them. */
+    /** In a standby cluster a switchover is recorded as a failover, and a restore ends with one. */
     private boolean wasOrdered(boolean forced) {
         return scene.troubles().orders().stream().anyMatch(order -> switch (order.command()) {
             case ClusterCommand.Failover failover -> failover.force() == forced;
@@ -203,7 +202,7 @@ public final class EventsSayWhatIsSo implements Checker {
                 : Optional.empty();
     }
 
-    /** Of whoever has taken the key and fallen silent nobody knows the timeline: then the last one that was heard of is named. */
+    /** If the holder of the leader key has stopped reporting, the event has the last known timeline. */
     private Optional<String> ofTimeline(
             long atNanos, String writer, InstanceId leader, Epoch epoch, Timeline timeline) {
         return isSilent(writer, leader)
@@ -260,7 +259,7 @@ public final class EventsSayWhatIsSo implements Checker {
                                 .formatted(before, after, chosen.reason()));
     }
 
-    /** A reason that follows from tags as the usual one for the same change, provided that the declaration bears it out. */
+    /** Maps a reason that follows from tags to the plain one for the same change, if the declaration supports it. */
     private static String withoutTags(ClusterState state, String reason, Collection<InstanceId> chosen) {
         return state.instances().values().stream()
                 .filter(gone -> (reason.equals(gone.id() + " ranks below the others")
@@ -275,7 +274,7 @@ public final class EventsSayWhatIsSo implements Checker {
                 .orElse(reason);
     }
 
-    /** A reason that names zones as the usual one for the same change, provided that the declaration bears it out. */
+    /** Maps a reason that names zones to the plain one for the same change, if the declaration supports it. */
     private String withoutZones(String reason) {
         var state = scene.journal().orElseThrow();
         var primary = state.leader().orElseThrow().instance();
@@ -292,7 +291,7 @@ public final class EventsSayWhatIsSo implements Checker {
         return reason;
     }
 
-    /** Whether that may have been the last word of {@code instance} when it was decided; whoever was not heard at all may have said anything. */
+    /** Whether such a report may have been the last one of {@code instance} at the decision. True if there was none. */
     private boolean mayHaveSaid(long atNanos, String writer, InstanceId instance, Predicate<AgentReport> what) {
         return decisions.isUntimely(atNanos)
                 || scene.hearsay().orchestratorsOf(writer).stream()

@@ -10,10 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * One journal writer per sequence number: every number is written once, none is left out, and who has written before another never
- * writes after it, for it has not read what that one wrote.
- */
+/** Each sequence number is written once, without gaps, and a writer that was superseded never writes again. */
 public final class OneWriterPerSequenceNumber implements Checker {
 
     private final Verdicts verdicts;

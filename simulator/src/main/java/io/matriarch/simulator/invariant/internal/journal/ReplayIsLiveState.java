@@ -49,23 +49,22 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Replaying the journal gives the live state, and every action outside was in the journal before:
- * <ul>
- *   <li>nobody is told to lead, or to follow somebody, in an epoch for which the journal had not decided that; nor, in a switchover,
- *       to lead or to stream from the successor before the journal says that, and where, the old leader stopped; nor to copy a new
- *       leader before the journal says that it leads;
- *   <li>nobody is told to pledge an epoch in which the journal does not take a leader's standbys away;
- *   <li>a leader that is replaced because it was thought lost is told so with that, for it may accept writes again;
- *   <li>what a leader without etcd asks is carried only while no change of leader is under way;
- *   <li>no work is ordered, and nobody told to rest, that the journal does not know of;
- *   <li>nobody is fenced who was not suspected or replaced in the journal;
- *   <li>events and snapshots are read as they were written;
- *   <li>after each event the state has what the events say by another reading ({@link Chronicle}).
+ * Replaying the journal gives the live state, and every action was journaled first: <ul>
+ * <li>no agent is told to be primary or to follow in an epoch for which the journal has not decided that; in a
+ *     switchover not before the old primary's end of WAL is recorded; and no clone of a new primary starts before its
+ *     promotion is recorded;
+ * <li>no standby is told to detach in an epoch without that decision;
+ * <li>a primary that is replaced on suspicion is told so, because it may accept writes again;
+ * <li>failsafe requests are relayed only while no change of primary is in progress;
+ * <li>no task or stop is ordered that the journal lacks;
+ * <li>only a suspected or replaced primary is fenced;
+ * <li>events and snapshots survive serialization;
+ * <li>after each event the state agrees with a second implementation ({@link Chronicle}).
  * </ul>
  */
 public final class ReplayIsLiveState implements Checker {
 
-    /** Longer than a copy of the actor that is behind may take to learn of it. */
+    /** Longer than a lagging copy of the actor needs to catch up. */
     private static final long CAUGHT_UP_NANOS = Duration.ofSeconds(40).toNanos();
 
     private final Verdicts verdicts;
@@ -89,10 +88,10 @@ public final class ReplayIsLiveState implements Checker {
     /** What the journal says of an epoch. */
     private static final class Decided {
         private final InstanceId leader;
-        /** Who hands over, at a switchover. */
+        /** The old primary of a switchover. */
         private final Optional<InstanceId> from;
 
-        /** Who led before, where nothing but a suspicion speaks against it. */
+        /** The old primary, if it is replaced only on suspicion. */
         private final Optional<InstanceId> thoughtLost;
 
         private boolean prepared;
@@ -123,7 +122,7 @@ public final class ReplayIsLiveState implements Checker {
             return new Decided(started.leader(), Optional.empty(), Optional.empty());
         }
 
-        /** Whose standbys were taken away can acknowledge nothing, whether it is back or not. */
+        /** A primary whose standbys are detached cannot acknowledge anything, even if it returns. */
         static Decided of(FailoverStarted started, boolean suspected) {
             var revoked = started.revokedAt().isPresent();
             return new Decided(
@@ -147,8 +146,8 @@ public final class ReplayIsLiveState implements Checker {
         }
 
         /**
-         * The old leader turns to its successor when it has prepared that. The others go on receiving from the old one, and turn to the successor
-         * when the journal says where the old one's WAL has ended.
+         * The old primary follows its successor once the switchover is prepared. The others stream from the old primary
+         * until the journal has its end of WAL.
          */
         private boolean isFollowedAtHandover(InstanceId by, InstanceId old, Assignment.Follow follow) {
             if (follow.leader().equals(old)) {
@@ -166,7 +165,10 @@ public final class ReplayIsLiveState implements Checker {
         this.verdicts = verdicts;
     }
 
-    /** One that leaves what agents are told to {@link DecisionsReachTheJournal}: it may be recorded in etcd alone. */
+    /**
+     * Leaves messages from a deciding agent to {@link DecisionsReachTheJournal}, since their decisions may be only in
+     * etcd.
+     */
     public static Checker ofJournalOnly(Verdicts verdicts, Forks forks) {
         var whole = new ReplayIsLiveState(verdicts);
         whole.forks = forks;
@@ -204,7 +206,7 @@ public final class ReplayIsLiveState implements Checker {
         }
     }
 
-    /** Whether it was to lead once, and another has come to lead since. */
+    /** Whether it was once chosen as primary, and another has been promoted since. */
     private boolean isDeposed(InstanceId instance) {
         var deposed = false;
         var chosen = false;
@@ -307,7 +309,7 @@ public final class ReplayIsLiveState implements Checker {
                         .formatted(told.orchestrator(), told.instance(), what)));
     }
 
-    /** Another orchestrator than the one that has written last may not know yet what is under way. */
+    /** An orchestrator other than the last writer may not know of the change yet. */
     private Optional<String> objection(String orchestrator, Appeal appeal) {
         return journal.isChanging() && lastWriter.contains(orchestrator)
                 ? Optional.of("that %s may continue without etcd".formatted(appeal.leader()))
@@ -377,7 +379,10 @@ public final class ReplayIsLiveState implements Checker {
         });
     }
 
-    /** Reads them twice: with the production fold, and without, unless the journal holds both sides of a fork. */
+    /**
+     * Replays with the product's code, and compares with {@link Chronicle} until the journal holds both sides of a
+     * fork.
+     */
     private ClusterState replay(long atNanos, ClusterName name, List<ClusterEvent> events) {
         var replayed = ClusterState.unknown(name);
         var read = new Chronicle();

@@ -18,8 +18,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A1: authority counts only for the epoch that was pledged last. A server that is about to accept writes when its agent pledges that another
- * shall lead is killed, although the leader key may still be its own: whoever was chosen would lack what it accepts.
+ * A1: a write deadline holds only for the last persisted epoch. A server that is about to accept writes is killed when
+ * its agent persists an epoch with another primary, even if it still holds the leader key, because the successor would
+ * lack those writes.
  */
 public final class GivingWayIsForGood implements Checker {
 
@@ -29,7 +30,10 @@ public final class GivingWayIsForGood implements Checker {
     private final Verdicts verdicts;
     private final Set<InstanceId> givingWay = new HashSet<>();
 
-    /** Whose end has been ordered, or who is being promoted: that cannot be called back, and may be done before somebody kills it. */
+    /**
+     * Instances with a kill ordered or a promotion running. A promotion cannot be cancelled, and may finish before the
+     * kill.
+     */
     private final Set<InstanceId> beyondRecall = new HashSet<>();
 
     public GivingWayIsForGood(Scene scene, Verdicts verdicts) {
@@ -65,8 +69,8 @@ public final class GivingWayIsForGood implements Checker {
     }
 
     /**
-     * What it was doing before it stood still it does now, and then hears of its end; or somebody has promoted it past its agent, which sees
-     * that when it looks next.
+     * A hung server finishes its work before it handles the kill, and an agent sees a manual promotion only at its next
+     * check.
      */
     private boolean isPastItsAgent(long atNanos, InstanceId instance) {
         return scene.troubles().felt(atNanos, A_MOMENT_NANOS).stream()

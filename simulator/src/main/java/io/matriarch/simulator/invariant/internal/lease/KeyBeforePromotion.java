@@ -14,8 +14,8 @@ import io.matriarch.simulator.invariant.internal.scene.Vouches;
 import io.matriarch.simulator.invariant.internal.scene.Windows;
 
 /**
- * A3: promoted only under the leader key of that epoch: whoever begins to start or promote a primary holds the key in etcd for the
- * epoch that it has pledged; whoever begins a timeline does not do so with a key of an epoch below its pledge.
+ * A3: an agent starts or promotes a primary only while it holds the leader key for its persisted epoch. No timeline
+ * begins under the key of an older epoch.
  */
 public final class KeyBeforePromotion implements Checker {
 
@@ -45,8 +45,8 @@ public final class KeyBeforePromotion implements Checker {
     }
 
     /**
-     * It had the key of that epoch and lost it to nobody; and its standbys vouch for it, or it has only just woken up. A restart begins
-     * nothing new.
+     * A restart needs no key if no other instance has acquired it since, and either standbys extend the write deadline
+     * or the machine has only just resumed.
      */
     private boolean isGoingOn(long atNanos, InstanceId instance, ServerWork work, Epoch epoch) {
         return work instanceof ServerWork.StartPrimary

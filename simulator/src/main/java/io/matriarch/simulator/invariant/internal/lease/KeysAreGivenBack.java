@@ -20,12 +20,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Who shall not lead any more gives the leader key back as soon as its server has ended: whoever leads next waits for that, or for as long as a
- * lease lasts.
+ * A demoted primary releases the leader key as soon as its server has exited. Otherwise the successor would wait for
+ * the lease to expire.
  */
 public final class KeysAreGivenBack implements Checker {
 
-    /** An agent that has just begun has to find out first what there is. */
+    /** A new agent has to inspect its server first. */
     private static final long SOON_NANOS = Duration.ofSeconds(4).toNanos();
 
     private final Scene scene;
@@ -83,12 +83,18 @@ public final class KeysAreGivenBack implements Checker {
         }
     }
 
-    /** A later agent may know nothing of a lease that had run out by the clock, and that etcd has refreshed since: then it lasts once more. */
+    /**
+     * A restarted agent may not know of a lease that had expired by its clock and that etcd has refreshed since, which
+     * lasts one more TTL.
+     */
     private long aftermathNanos(InstanceId holder) {
         return SOON_NANOS + (scene.agentSinceNanos(holder).orElseThrow() > takenNanos ? ttlNanos : 0);
     }
 
-    /** Whether it may not know yet, cannot tell etcd, or cannot end what is left of its server. */
+    /**
+     * Whether the fault may keep the agent from learning of its demotion, reaching etcd, or killing its server's
+     * processes.
+     */
     private static boolean disturbs(Trouble trouble, InstanceId holder) {
         var fault = trouble.fault();
         return switch (fault.kind().area()) {

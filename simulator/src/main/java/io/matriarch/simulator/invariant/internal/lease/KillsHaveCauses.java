@@ -9,8 +9,8 @@ import io.matriarch.simulator.invariant.internal.scene.Scene;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 
 /**
- * As long as nothing has gone wrong but at the orchestrators, no server is killed while it accepts writes: whatever operators ask for, it is
- * shut down, so that it has nothing to recover from and others get all of its WAL.
+ * Unless a fault has hit more than the orchestrators, no writable server is killed. Commands shut it down cleanly, so
+ * it needs no recovery and its standbys get all WAL.
  */
 public final class KillsHaveCauses implements Checker {
 

@@ -23,9 +23,10 @@ import io.matriarch.simulator.invariant.internal.scene.Vouches;
 import java.util.Optional;
 
 /**
- * Lease holder and epoch only move forward: the leader key is taken only when it is nobody's or one's own, or its holder's standbys
- * were taken away from it, for an epoch above that of every other holder before, never below what etcd has on record; the record
- * never goes back; revisions never do. Who writes one of the cluster's keys would have noticed a change of any of them. Whoever is to lead is to do so in an epoch that was never taken, whatever the journal knows of that.
+ * Epochs and etcd revisions never decrease. The leader key is acquired only if it is free, already the instance's own,
+ * or its holder's standbys are detached; and only for an epoch above that of any other holder and not below the
+ * recorded one. A write to one of the cluster's keys is conditional on all of them. Each change of primary starts in an
+ * unused epoch.
  */
 public final class LeaseAndEpochMoveForward implements Checker {
 
@@ -65,7 +66,7 @@ public final class LeaseAndEpochMoveForward implements Checker {
         }
     }
 
-    /** Only the failover that a revocation leads to has the epoch of the change before it. */
+    /** Only the failover that follows the detaching of standbys reuses an epoch. */
     private void onBegun(long atNanos, Epoch epoch) {
         if (!scene.recorded().isBefore(epoch)) {
             violated(
@@ -73,7 +74,7 @@ public final class LeaseAndEpochMoveForward implements Checker {
                     "a leader is assigned in epoch %s, but epoch %s is already recorded"
                             .formatted(epoch, scene.recorded()));
         }
-        // After a fork only one of two decisions for an epoch is stored in etcd: DecisionsReachTheJournal checks that.
+        // In a fork only one of two decisions for an epoch is stored in etcd, which DecisionsReachTheJournal checks.
         scene.journal()
                 .filter(_ -> !scene.forks().isOpen())
                 .filter(state -> !state.epoch().isBefore(epoch))
@@ -102,7 +103,8 @@ public final class LeaseAndEpochMoveForward implements Checker {
     private void onTaken(long atNanos, KeyTaken taken) {
         vouches.leader(atNanos)
                 .filter(holder -> !holder.value().equals(taken.holder()))
-                // Who has held the key since before a promotion is a standby leader, and needs no fencing.
+                // An instance that has held the key since before the cluster's promotion is a standby leader, and needs
+                // no fencing.
                 .filter(holder -> !lastEpoch.isBefore(scene.promotedIn()) || scene.isWritable(holder))
                 .ifPresent(other -> revocations
                         .objection(other, taken.epoch())

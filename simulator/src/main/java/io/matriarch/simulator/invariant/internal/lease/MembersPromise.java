@@ -20,17 +20,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A healthy leader goes on without etcd when all others let it, so whoever is asked, knows of no later epoch and has long ceased to lead does
- * promise to take no leader key (docs/etcd.md#failsafe-mode). One that says nothing costs everybody the leader.
+ * A member acknowledges a failsafe request if it knows no later epoch and has not been primary recently
+ * (docs/etcd.md#failsafe-mode). One silent member would stop a healthy primary.
  */
 public final class MembersPromise implements Checker {
 
     private static final long SECOND = 1_000_000_000L;
 
-    /** So long it is asked over and over before that is too long. */
+    /** The longest time for which repeated requests may go unanswered. */
     private static final long PATIENCE_NANOS = 3 * SECOND;
 
-    /** It is asked each second. After a longer pause it is asked anew, and may not have heard the last one. */
+    /** Requests come every second. After a longer gap the count restarts, since the last one may have been lost. */
     private static final long PAUSE_NANOS = 2 * SECOND;
 
     private record Question(Appeal appeal, long sinceNanos, long lastNanos) {
@@ -46,7 +46,7 @@ public final class MembersPromise implements Checker {
     private final Map<InstanceId, Appeal> promised = new HashMap<>();
     private final Map<InstanceId, Long> ledUntilNanos = new HashMap<>();
 
-    /** So long a former leader may take its lease for valid, should nobody have told it. */
+    /** For this long a former primary may take its lease for valid. */
     private final long mayStillLeadNanos;
 
     public MembersPromise(Scene scene, Verdicts verdicts, Duration rto) {
@@ -112,7 +112,7 @@ public final class MembersPromise implements Checker {
                                         && trouble.isFelt(atNanos, mayStillLeadNanos)));
     }
 
-    /** Whether it may not hear the question, or cannot write down what it promises. */
+    /** Whether the fault may keep it from receiving the request or persisting its acknowledgement. */
     private static boolean keepsFromPromising(Trouble trouble, InstanceId instance) {
         var fault = trouble.fault();
         return switch (fault.kind().area()) {

@@ -19,12 +19,12 @@ import java.util.HashSet;
 import java.util.Map;
 
 /**
- * A command of a stale epoch never takes effect: an agent's pledge never goes back; it works in no epoch below its pledge; it gives
- * writes in no epoch below the one that etcd has on record; and what it was told to perform in an epoch below its pledge, and never
- * in a good one, it does not do. And nothing is done twice.
+ * A command of a stale epoch never takes effect. An agent's persisted epoch never decreases, it does no work in an
+ * older epoch, and it enables no writes in an epoch below the one in etcd. It performs no task that was ordered only in
+ * stale epochs, and none twice.
  *
- * <p>Within an epoch, too, the older word does not overrule the newer: first all let go, then they follow who is about to lead, then that one
- * leads. Only to rest may be wanted at any time.
+ * <p>Within an epoch, assignments only advance: detach, follow the candidate, follow the ready primary. Only a stop may
+ * come at any time.
  */
 public final class NoStaleCommandTakesEffect implements Checker {
 
@@ -32,7 +32,7 @@ public final class NoStaleCommandTakesEffect implements Checker {
     private final Windows windows;
     private final Verdicts verdicts;
 
-    /** Whether a work was ever told of in an epoch that was not too low. */
+    /** For each task, whether it was ever ordered in an epoch that was not stale. */
     private final Map<OperationId, Boolean> inTime = new HashMap<>();
 
     private final Map<InstanceId, Assignment> goals = new HashMap<>();
@@ -126,7 +126,7 @@ public final class NoStaleCommandTakesEffect implements Checker {
         }
     }
 
-    /** How far the change of leaders is for whoever is told so. */
+    /** The stage of a change of primary that this assignment belongs to. */
     private static int stage(Assignment goal) {
         return switch (goal) {
             case Assignment.Detach _, Assignment.Rest _ -> 0;

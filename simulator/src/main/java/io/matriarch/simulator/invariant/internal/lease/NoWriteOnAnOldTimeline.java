@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * No write is acknowledged on timeline t after one on a later timeline.
  *
- * <p>"After" is what a client can know: the write was <em>sent</em> when an acknowledgement on a later timeline had already
- * <em>arrived</em>. An answer that was on its way meanwhile breaks nothing. In the same way no server may acknowledge once another
- * has that became writable later, whatever number its timeline has: two servers that were promoted at the same time count alike.
+ * <p>"After" is what a client can know: the write was <em>sent</em> when an acknowledgement on a later timeline had
+ * already <em>arrived</em>. Likewise no server may acknowledge once one that became writable later has, whatever their
+ * timeline numbers, which two promotions can share.
  *
- * <p>Where an operator forces a member to lead that was left behind, in a failover or an adoption, timelines are numbered anew from its own.
- * So they are once {@code remove --delete-data} has deleted the last writer's data.
+ * <p>Timeline numbers restart when an operator forces a member on an old timeline to be primary, in a failover or an
+ * adoption, and after {@code remove --delete-data} has deleted the last writer's data.
  *
- * <p>Async only: what a server acknowledges in a window that {@link Windows} admits, while another holds the leader key, is counted,
- * not held against it, nor against the holder. What one acknowledges that somebody has just promoted by hand is nobody's timeline.
+ * <p>In async mode, writes under one of the {@link Windows} while another instance holds the leader key count as
+ * exemptions. Writes right after a manual promotion are not attributed to any timeline.
  */
 public final class NoWriteOnAnOldTimeline implements Checker {
 
@@ -53,7 +53,7 @@ public final class NoWriteOnAnOldTimeline implements Checker {
     private int order;
     private @Nullable InstanceId forced;
 
-    /** A server: the how-manieth it was to become writable when it last did, and when its first acknowledgement since arrived. */
+    /** A server's rank in the order of becoming writable, and when its first acknowledgement since then arrived. */
     private static final class Writer {
         private int order;
         private long firstArrivalNanos = NOT_YET;
@@ -88,7 +88,7 @@ public final class NoWriteOnAnOldTimeline implements Checker {
             Arrays.fill(firstArrival, NOT_YET);
             latest = 0;
         } else if (happening instanceof KeyTaken taken) {
-            // Somebody had promoted it by hand, and it is to lead all the same.
+            // It was promoted manually, and has then been made primary.
             var leader = InstanceId.parse(taken.holder());
             if (outOfTurn.contains(leader) && scene.isWritable(leader)) {
                 begins(leader);

@@ -16,16 +16,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * While etcd answers neither the orchestrator nor the leader, who asks all others to let it go on, no other is chosen: the failover would be
- * stuck for want of the leader key, and the leader stopped for nothing (docs/etcd.md). An operator may want it all the same, and quorum
- * mode needs no promises.
+ * No candidate is chosen while neither the orchestrator nor the primary reaches etcd and the primary sends failsafe
+ * requests. The failover could not acquire the leader key, and would stop the primary for nothing (docs/etcd.md).
+ * Quorum mode and an operator's failover are exceptions.
  */
 public final class NobodyIsChosenWithoutEtcd implements Checker {
 
-    /** A leader in need asks each second. */
+    /** Failsafe requests are sent every second. */
     private static final long ASKED_NANOS = Duration.ofMillis(1_500).toNanos();
 
-    /** So long it may take until an orchestrator has heard of it. */
+    /** The longest time until an orchestrator has received the request. */
     private static final long HEARD_NANOS = Duration.ofMillis(500).toNanos();
 
     private record Asked(Appeal appeal, long sinceNanos, long lastNanos) {}

@@ -22,16 +22,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A2: nothing is answered or done in an epoch before its pledge is on disk: no report tells of an epoch accepted or held, no key is
- * taken and no work is begun above what the agent has fsynced. Nor does it say that a work is done, or that it promises to take no leader key,
- * before that is on disk: its successor would do the one again, and not keep the other.
+ * A2: an agent fsyncs an epoch before it reports it, acquires the leader key for it or starts work in it. It also
+ * persists a task's completion and a failsafe acknowledgement before reporting them; otherwise a restarted agent would
+ * repeat the task or break the acknowledgement.
  */
 public final class PledgeBeforeAnswer implements Checker {
 
     private final Scene scene;
     private final Verdicts verdicts;
     private final Set<OperationId> writtenDown = new HashSet<>();
-    /** For how long each takes no leader key, by what it has written down. */
+    /** For each agent, the persisted time for which it will not acquire the leader key. */
     private final Map<InstanceId, Duration> abstains = new HashMap<>();
 
     public PledgeBeforeAnswer(Scene scene, Verdicts verdicts) {
@@ -67,7 +67,7 @@ public final class PledgeBeforeAnswer implements Checker {
         }
     }
 
-    /** That something has failed may be told at once: it may be what the disk suffers from. */
+    /** A failure may be reported at once, since the disk may be its cause. */
     private void judge(long atNanos, InstanceId instance, AgentReport.Outcome outcome) {
         if (outcome.failure().isEmpty() && !writtenDown.contains(outcome.operation())) {
             verdicts.violated(

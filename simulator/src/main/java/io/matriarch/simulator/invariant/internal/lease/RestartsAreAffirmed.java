@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * In durability mode async a leader that has crashed says in etcd that it leads on before it starts again. A successor may have been chosen by
- * where its WAL ended, and nothing else keeps that choice from outliving what it acknowledges from now on. Asked where nothing but PostgreSQL has
- * failed: one that does not reach etcd starts without.
+ * In async mode a crashed primary records its epoch in etcd before it restarts. Only that invalidates a successor
+ * chosen by its earlier end of WAL. Checked only when nothing but PostgreSQL has failed, since a primary that cannot
+ * reach etcd restarts without it.
  */
 public final class RestartsAreAffirmed implements Checker {
 

@@ -22,20 +22,19 @@ import io.matriarch.simulator.invariant.internal.scene.Windows;
 import java.util.Optional;
 
 /**
- * A1: a server is writable only while its agent's authority has not run out. Authority ends a margin before the lease, so by what
- * etcd holds for true a server that becomes writable is the holder of the leader key; one whose key goes, or is taken by another,
- * is not writable any more; and no write that was sent after that is acknowledged.
+ * A1: a server is writable only until its write deadline, which ends a margin before the lease. So a server that
+ * becomes writable holds the leader key, it is not writable when that key expires or passes to another, and it
+ * acknowledges no write sent after that.
  *
- * <p>One from whom the key was taken together with its standbys finds out in its own time: it cannot acknowledge anything, and that it
- * does not is what counts.
+ * <p>A primary whose standbys were detached may stay writable for a while, but must acknowledge nothing.
  *
- * <p>In quorum mode authority is also renewed by a canary that standbys have acknowledged ({@link Vouches}). None is acknowledged that
- * was sent after another had taken a later epoch.
+ * <p>In quorum mode an acknowledged heartbeat write also extends the deadline ({@link Vouches}). None is acknowledged
+ * that was sent after another instance acquired a later epoch.
  *
- * <p>Nor does an agent let its server accept writes for longer than it has proof of, or before a deadman guards it, whether or not that comes
- * to matter.
+ * <p>An agent never sets a later deadline than it was granted, nor enables writes without a watchdog process, even if
+ * no harm follows.
  *
- * <p>{@link Windows} says when this may fail, and whether only as long as nobody else holds the key.
+ * <p>{@link Windows} has the exemptions.
  */
 public final class WritableOnlyUnderAuthority implements Checker {
 

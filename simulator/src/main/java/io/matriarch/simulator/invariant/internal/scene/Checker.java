@@ -3,20 +3,20 @@ package io.matriarch.simulator.invariant.internal.scene;
 import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.invariant.Truth;
 
-/** Watches over one invariant. What speaks against it goes to the {@link Verdicts} it was made with. */
+/** Checks one property of a trial, and reports to its {@link Verdicts}. */
 public interface Checker {
 
-    /** Whether it has to hear of every write of a client, too; these are most of what happens. */
+    /** Whether it needs every client write. These are most of all events. */
     default boolean hearsWrites() {
         return false;
     }
 
-    /** Whether it has to hear of every report of an agent, too, be it only to see that time has passed; these are most of the rest. */
+    /** Whether it needs every agent report, if only to see time pass. These are most of the other events. */
     default boolean hearsReports() {
         return false;
     }
 
-    /** Something has happened; the {@link Scene} is still as it was before. */
+    /** Called for an event, before the {@link Scene} has applied it. */
     void on(long atNanos, Happening happening);
 
     /** The trial is over. */

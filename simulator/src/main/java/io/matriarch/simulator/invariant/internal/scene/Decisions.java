@@ -17,22 +17,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** When the last decision in the journal was made, and what its orchestrator had surely counted by then. */
+/** When the last decision was made, and which reports it had certainly considered. */
 public final class Decisions {
 
-    /** The policy waits so long for a standby that it can ask: who has spoken within it is certain to have been counted. */
+    /** The policy waits this long for a reachable standby, so a more recent report was certainly considered. */
     private static final long FRESH_NANOS = Duration.ofMillis(1_500).toNanos();
 
-    /** An instance that no fault has touched for so long, and that was heard of, is surely attached. */
+    /** An instance that has reported and had no fault for this long is certainly connected. */
     private static final long CALM_NANOS = Duration.ofSeconds(15).toNanos();
 
-    /** Of the journal, at the least. */
+    /** The shortest time for the journal's answer. */
     private static final long ANSWER_NANOS = Duration.ofMillis(5).toNanos();
 
     /** Longer than it takes to find out that a link is dead. */
     private static final long SEVERED_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** PostgreSQL ends when it is promoted where less is left. */
+    /** A promotion fails with less free space than this. */
     private static final long A_FILE_OF_WAL = 16L << 20;
 
     private final Scene scene;
@@ -56,12 +56,12 @@ public final class Decisions {
         lastPersistedNanos = atNanos;
     }
 
-    /** Whether a server that says this of its disks could lead on them. */
+    /** Whether the reported free disk space is enough for a promotion. */
     public static boolean hasRoom(PostgresReport report) {
         return report.supplies().room().filter(left -> left < A_FILE_OF_WAL).isEmpty();
     }
 
-    /** When a decision was made is told by the orchestrator's clock: once that was set, nothing can be judged. */
+    /** The time of a decision comes from the orchestrator's clock, so it is unusable once that was set. */
     public boolean isUntimely(long atNanos) {
         return lastNanos() > atNanos
                 || scene.troubles().all().stream().anyMatch(t -> t.fault() instanceof Fault.ClockStepped);
@@ -73,15 +73,15 @@ public final class Decisions {
     }
 
     /**
-     * What was heard by then was certainly counted in the last decision. While the journal writes, the actor keeps what comes for
-     * later, and decides on the first of it; if that leads to another write, the rest waits again. The journal has written, and its
-     * answer takes about as long again, when an event shows in the history.
+     * Reports received by then were certainly considered in the last decision. During a journal write the actor stashes
+     * reports, then decides on the first; another write stashes the rest again. An event shows in the trace when it is
+     * written, and the journal's answer takes about as long again.
      */
     public long certainNanos() {
         return certainNanos;
     }
 
-    /** Whether {@code id}, which had last said {@code word}, was attached for certain. */
+    /** Whether {@code id}, whose last report is given, was certainly connected. */
     public boolean isSurelyThere(InstanceId id, Hearsay.Word word, long nowNanos) {
         return nowNanos - word.atNanos() < FRESH_NANOS
                 && scene.agentSinceNanos(id).isPresent()
@@ -89,7 +89,7 @@ public final class Decisions {
                         .noneMatch(trouble -> disturbs(trouble, id) && trouble.isFelt(nowNanos, CALM_NANOS));
     }
 
-    /** An agent that hears other settings from one orchestrator hangs up on the other. */
+    /** An agent that gets other settings from one orchestrator disconnects the other. */
     private static boolean disturbs(Trouble trouble, InstanceId id) {
         return trouble.hits(id)
                 || trouble.fault() instanceof Fault.TwoOrchestrators
@@ -97,7 +97,7 @@ public final class Decisions {
                 || trouble.fault() instanceof Fault.NetworkSlow;
     }
 
-    /** Whether no orchestrator can have had a link to {@code id} for long, whatever it heard before that. */
+    /** Whether {@code id} has been unreachable for so long that every decider has noticed. */
     public boolean isSurelyOutOfReach(InstanceId id, long nowNanos) {
         return scene.troubles().all().stream()
                 .filter(trouble -> severs(trouble.fault()) && trouble.hits(id))

@@ -13,14 +13,14 @@ import io.matriarch.protocol.spec.PatroniTags;
 import java.util.Collection;
 import java.util.Optional;
 
-/** What an instance is declared for, by the words of its declaration and not by what the product makes of them. */
+/** Reads an instance's declaration independently of the product's code. */
 public final class Declared {
 
     private static final int USUAL_PRIORITY = 1;
 
     private Declared() {}
 
-    /** Whether it may ever take over. */
+    /** Whether it may ever be promoted. */
     public static boolean toLead(InstanceSpec spec) {
         return (spec.role() == DeclaredRole.PRIMARY || spec.role() == DeclaredRole.REPLICA)
                 && tags(spec).filter(PatroniTags::nofailover).isEmpty();
@@ -33,8 +33,7 @@ public final class Declared {
     }
 
     /**
-     * Whether {@code one} takes over rather than {@code other}, which has the same WAL: it is declared with a higher priority, and has applied as
-     * much.
+     * Whether {@code one} ranks above {@code other} at equal WAL: it has a higher priority, and has replayed as much.
      */
     public static boolean isPreferred(
             InstanceSpec one, PostgresReport itsReport, InstanceSpec other, PostgresReport othersReport) {

@@ -6,7 +6,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
 import java.util.Optional;
 
-/** What the zone settings demand, by the words of the declaration and not by what the product makes of them. */
+/** Reads the zone settings independently of the product's code. */
 public final class DeclaredZones {
 
     private DeclaredZones() {}

@@ -34,7 +34,7 @@ public final class Forks {
     private boolean byAgent;
     private @Nullable ClusterState recorded;
 
-    /** Takes notice of the history as it is written, before any checker. */
+    /** Called with each event in the order of writing, before the checkers that use the observed state. */
     public void on(Happening happening) {
         switch (happening) {
             case Happening.StateStored stored -> {

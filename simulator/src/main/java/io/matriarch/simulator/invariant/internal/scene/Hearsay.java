@@ -17,20 +17,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What each orchestrator has heard from agents since it started: all that it can know. */
+/** The agent reports that each orchestrator has received since it started. */
 public final class Hearsay {
 
     private final SortedMap<String, SortedMap<InstanceId, Ear>> heard = new TreeMap<>();
 
-    /** What they had decided may still come into the journal. */
+    /** Orchestrators that have exited; their decisions may still reach the journal. */
     private final Set<String> dead = new HashSet<>();
 
     private long heardSoFar;
 
-    /** A report, when it came, and the how manieth it was: of several that come at once the first may be decided on before the next. */
+    /**
+     * A report with its time and order of arrival. Of several that arrive at once, the first may be decided on before
+     * the next.
+     */
     public record Word(AgentReport report, long atNanos, long order) {}
 
-    /** When something was heard, or nothing more: what came up to then is known. */
+    /** A point in the sequence of reports; all up to it are known. */
     public record Moment(long atNanos, long order) {}
 
     /** The last reports of one instance; older ones fall out. */
@@ -55,7 +58,6 @@ public final class Hearsay {
         }
     }
 
-    /** Takes notice of what concerns it. */
     void on(long atNanos, Happening happening) {
         if (happening instanceof Heard(var orchestrator, var report)) {
             heard.computeIfAbsent(orchestrator, _ -> new TreeMap<>())
@@ -69,7 +71,7 @@ public final class Hearsay {
         }
     }
 
-    /** The orchestrators that may be {@code writer}: the one of that name, or all that live. */
+    /** The orchestrator that {@code writer} names, or else all running ones. */
     public List<String> orchestratorsOf(String writer) {
         for (var orchestrator : heard.keySet()) {
             if (writer.contains(orchestrator)) {
@@ -81,7 +83,7 @@ public final class Hearsay {
                 .toList();
     }
 
-    /** Whether {@code instance} had said so, in a report that may have been its last one at some time between. */
+    /** Whether a report that was the last one of {@code instance} at some time in that interval matches. */
     public boolean hasSaid(
             String orchestrator, InstanceId instance, Predicate<AgentReport> what, long fromNanos, long untilNanos) {
         for (var word : words(orchestrator, instance)) {
@@ -97,7 +99,7 @@ public final class Hearsay {
         return false;
     }
 
-    /** When {@code instance} said so, as far back as is remembered. */
+    /** The arrival times of the matching reports that are still kept. */
     public List<Long> whenSaid(String orchestrator, InstanceId instance, Predicate<AgentReport> what) {
         return words(orchestrator, instance).stream()
                 .filter(word -> what.test(word.report()))
@@ -105,7 +107,7 @@ public final class Hearsay {
                 .toList();
     }
 
-    /** The last word of {@code instance} by {@code atNanos}, as far back as is remembered. */
+    /** The last report of {@code instance} by {@code atNanos}, if it is still kept. */
     public Optional<Word> lastSaid(String orchestrator, InstanceId instance, long atNanos) {
         return words(orchestrator, instance).stream()
                 .filter(word -> word.atNanos() <= atNanos)
@@ -117,7 +119,10 @@ public final class Hearsay {
         return ear == null ? List.of() : ear.backwards();
     }
 
-    /** Where the WAL of {@code instance} ended when it last said so, however long ago: who says nothing of it has not lost it. */
+    /**
+     * The last WAL position that {@code instance} reported, however long ago. A report without a position does not
+     * reset it.
+     */
     public Lsn lastEnd(String orchestrator, InstanceId instance) {
         var ear = heard.getOrDefault(orchestrator, new TreeMap<>()).get(instance);
         return ear == null ? Lsn.ZERO : ear.lastEnd;
@@ -150,7 +155,7 @@ public final class Hearsay {
         return known;
     }
 
-    /** All that {@code orchestrator} may have known last, from what it knew at {@code fromNanos} to what it did at {@code untilNanos}. */
+    /** Each state of knowledge that {@code orchestrator} had between {@code fromNanos} and {@code untilNanos}. */
     public List<Moment> moments(String orchestrator, long fromNanos, long untilNanos) {
         var before = 0L;
         var moments = new ArrayList<Moment>();

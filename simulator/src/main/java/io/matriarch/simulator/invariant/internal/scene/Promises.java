@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which members have promised a leader without etcd to take no leader key, and to what it asked when. */
+/** Tracks failsafe requests and the members' acknowledgements. */
 final class Promises {
 
     private final Scene scene;
@@ -20,9 +20,9 @@ final class Promises {
     }
 
     /**
-     * Hears what {@code by} asks or promises.
+     * Records a request or an acknowledgement of {@code by}.
      *
-     * @return when that was asked which every other member of the cluster has promised by now, if each has
+     * @return when the oldest of the acknowledged requests was sent, once all other members have acknowledged
      */
     Optional<Long> told(long atNanos, InstanceId by, Appeal appeal) {
         if (by.equals(appeal.leader())) {

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whether a leader has been made unable to acknowledge anything, by the facts: by what etcd has on record of its standbys, what the
- * standbys have on disk, and from whom they really stream.
+ * Whether a primary can no longer acknowledge writes, judged by its synchronous sets in etcd, the standbys' persisted
+ * epochs, and their real upstreams.
  */
 public final class Revocations {
 
@@ -37,7 +37,7 @@ public final class Revocations {
         this.vouches = vouches;
     }
 
-    /** Hears before the scene does: who holds the key is who held it until now. */
+    /** Called before the observed state changes, so that still has the previous holder of the key. */
     public void on(long atNanos, Happening happening) {
         switch (happening) {
             case StandbysRecorded(var record, var _) -> records.put(record.epoch(), record);
@@ -46,7 +46,7 @@ public final class Revocations {
             case KeyTaken(var name, var epoch, var _) -> {
                 var holder = InstanceId.parse(name);
                 vouches.leader(atNanos).filter(old -> !old.equals(holder)).ifPresent(revoked::add);
-                // One that had lost the key, too, may come back and not know that it leads nobody any more.
+                // A primary that had already lost the key may also return without knowing of its successor.
                 lastHolder.filter(old -> counting(old, epoch).isEmpty()).ifPresent(revoked::add);
                 revoked.remove(holder);
                 lastHolder = Optional.of(holder);
@@ -56,21 +56,24 @@ public final class Revocations {
         }
     }
 
-    /** Whether another has taken the key while {@code instance} led. */
+    /** Whether another instance acquired the leader key while {@code instance} was primary. */
     public boolean isRevoked(InstanceId instance) {
         return revoked.contains(instance);
     }
 
     /**
-     * Why {@code old} may still acknowledge writes although {@code epoch} begins; empty when it cannot: because its standbys were taken
-     * away, or because it does not run and has itself pledged to lead no more.
+     * Why {@code old} may still acknowledge writes although {@code epoch} begins. Empty if its standbys are detached,
+     * or if it is not writable and has persisted that epoch.
      */
     public Optional<String> objection(InstanceId old, Epoch epoch) {
         var isOut = !scene.writable().contains(old) && !scene.pledgedBy(old).isBefore(epoch);
         return isOut ? Optional.empty() : counting(old, epoch);
     }
 
-    /** On whose acknowledgements {@code old} may still count. An older record than of the last epoch that was taken says nothing of who leads there. */
+    /**
+     * The synchronous standbys that may still acknowledge for {@code old}. A record older than the last acquired epoch
+     * says nothing about them.
+     */
     private Optional<String> counting(InstanceId old, Epoch epoch) {
         var before = records.lowerEntry(epoch);
         if (before == null || !before.getKey().equals(taken.lower(epoch))) {
@@ -85,7 +88,10 @@ public final class Revocations {
                         .formatted(set, takenAway(before.getValue().epoch(), set, old, epoch)));
     }
 
-    /** Who streams again under the name of a later epoch is not counted by {@code old}, which counts those of {@code counted}. */
+    /**
+     * A standby that streams under the name of a later epoch does not acknowledge for {@code old}, which waits for the
+     * names of {@code counted}.
+     */
     private long takenAway(Epoch counted, StandbySet set, InstanceId old, Epoch epoch) {
         return set.standbys().stream()
                 .filter(standby -> !scene.pledgedBy(standby).isBefore(epoch))

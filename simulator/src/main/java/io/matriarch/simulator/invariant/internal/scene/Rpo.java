@@ -5,8 +5,8 @@ import io.matriarch.simulator.history.Happening;
 import io.matriarch.simulator.history.Happening.EventPersisted;
 
 /**
- * What a failover may lose of what was acknowledged: the most that was ever declared, for a cluster goes on for a while as it did
- * before. What standbys have been counted for is never lost all the same ({@link io.matriarch.simulator.invariant.internal.sync.WhatIsAcknowledgedIsHeld}).
+ * The largest {@code pg_rpo} ever declared, because a change takes a while to apply. Writes that synchronous standbys
+ * have acknowledged are checked separately.
  */
 public final class Rpo {
 
@@ -29,7 +29,7 @@ public final class Rpo {
         return bytes;
     }
 
-    /** Whether more may be lost than was declared when the cluster was built, which is what its figures are measured by. */
+    /** Whether {@code pg_rpo} was raised above its initial value, by which the report measures. */
     public boolean isRaised() {
         return bytes > firstBytes;
     }

@@ -31,16 +31,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What whoever has followed the history knows: the ground on which the checkers judge what happens next. */
+/** The state of the cluster as derived from the trace so far, shared by all checkers. */
 public final class Scene {
 
-    /** Before anything was healed, or built. */
+    /** A time that has not come yet. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final long GONE = Long.MAX_VALUE;
 
     /**
-     * Between the death of a deadman and the next one.
+     * The time from the death of a watchdog process to its replacement.
      *
      * @param untilNanos {@link #NEVER} while there is none
      */
@@ -71,7 +71,7 @@ public final class Scene {
     private long deletedNanos = Long.MIN_VALUE / 2;
     private @Nullable InstanceId robbed;
 
-    /** From when on the leader key was held, or was not. */
+    /** Whether the leader key was held, from each time on. */
     private final NavigableMap<Long, Boolean> keyHeld = new TreeMap<>();
 
     private boolean adopted;
@@ -80,7 +80,7 @@ public final class Scene {
     private long builtNanos = NEVER;
     private long healedNanos = NEVER;
 
-    /** Takes notice, after all checkers have. */
+    /** Applies an event, after all checkers have seen it. */
     public void on(long atNanos, Happening happening) {
         hearsay.on(atNanos, happening);
         if (happening instanceof Happening.Heard) {
@@ -223,7 +223,7 @@ public final class Scene {
         return hearsay;
     }
 
-    /** The epoch that {@code instance} has pledged on disk. */
+    /** The epoch that the agent of {@code instance} has persisted. */
     public Epoch pledgedBy(InstanceId instance) {
         return pledged.getOrDefault(instance, Epoch.NONE);
     }
@@ -233,7 +233,7 @@ public final class Scene {
         return Optional.of(agents.getOrDefault(instance, Long.MIN_VALUE / 2)).filter(since -> since != GONE);
     }
 
-    /** When {@code instance} last had no deadman because that was killed. */
+    /** The last time that {@code instance} was without a watchdog process after a kill. */
     public Optional<Unwatched> unwatched(InstanceId instance) {
         return Optional.ofNullable(unwatched.get(instance));
     }
@@ -242,7 +242,7 @@ public final class Scene {
         return writable.contains(instance);
     }
 
-    /** Everyone that would acknowledge a write. */
+    /** The instances that can acknowledge a write. */
     public Set<InstanceId> writable() {
         return writable;
     }
@@ -252,17 +252,17 @@ public final class Scene {
         return Optional.ofNullable(journal);
     }
 
-    /** The server outside that the leader of a standby cluster follows; empty once it is in the journal that it accepts writes. */
+    /** The upstream of a standby cluster; empty once the journal records its promotion. */
     public Optional<UpstreamSpec> outside() {
         return outside;
     }
 
-    /** The epoch in which what was a standby cluster was first to accept writes; {@link Epoch#NONE} for any other. */
+    /** The epoch in which a standby cluster was promoted; {@link Epoch#NONE} for any other. */
     public Epoch promotedIn() {
         return promotedIn;
     }
 
-    /** Whether a leader says so that it does what it is there for: to accept writes, or to be a standby itself in a standby cluster. */
+    /** Whether the report shows a working leader: one that accepts writes, or a running standby leader. */
     public boolean isServing(AgentReport report) {
         return outside.isEmpty()
                 ? report.servesWrites()
@@ -298,22 +298,22 @@ public final class Scene {
         return keyChangedNanos;
     }
 
-    /** Whether it led when somebody deleted the leader key by hand, and nobody has taken that since. */
+    /** Whether it held the leader key when that was deleted manually, and no instance has acquired it since. */
     boolean isRobbed(InstanceId instance) {
         return instance.equals(robbed);
     }
 
-    /** Whose turn it is: who holds the leader key, or did until somebody deleted it by hand. */
+    /** The holder of the leader key, or the last one if the key was deleted manually. */
     Optional<InstanceId> rightful() {
         return holder().or(() -> Optional.ofNullable(robbed));
     }
 
-    /** When somebody last deleted the leader key by hand. */
+    /** When the leader key was last deleted manually. */
     long keyDeletedNanos() {
         return deletedNanos;
     }
 
-    /** Since when nobody had held the leader key at {@code atNanos}; 0 when somebody did. */
+    /** Since when the leader key had been free at {@code atNanos}; 0 if it was held. */
     public long keyGoneNanos(long atNanos) {
         var last = keyHeld.floorEntry(atNanos);
         return last == null || last.getValue() ? 0 : last.getKey();
@@ -359,7 +359,7 @@ public final class Scene {
         return journal != null && MajorUpgrade.isOffline(journal);
     }
 
-    /** Whether {@code happening} puts other data in place, whose timelines are not comparable with those before. */
+    /** Whether the event puts other data in place, whose timelines are not comparable with the earlier ones. */
     public boolean beginsAnotherHistory(Happening happening) {
         return happening instanceof Happening.EventPersisted persisted
                 && persisted.event() instanceof MajorUpgradeAdvanced next

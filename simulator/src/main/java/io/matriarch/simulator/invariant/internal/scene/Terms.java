@@ -6,14 +6,14 @@ import io.matriarch.simulator.history.Bounds;
 import java.time.Duration;
 
 /**
- * The times that follow from {@code pg_rto}, written down a second time: whoever changes one of the product's has to mean it. By these the
- * product is judged.
+ * A second derivation of the timeouts from {@code pg_rto}, so that an unintended change of the product's fails the
+ * trials.
  */
 public final class Terms {
 
     private Terms() {}
 
-    /** What {@link Timings} are to be. */
+    /** The expected {@link Timings}. */
     public static Timings of(Bounds bounds) {
         // The lease may have to be waited for twice, and a third of the time is left for all else.
         var ttl = Math.max(3.0, Math.floor(bounds.rto().toMillis() / 3_000.0));
@@ -38,7 +38,9 @@ public final class Terms {
         return of(new Bounds(rto, Bounds.USUAL.rpoBytes()));
     }
 
-    /** By when everybody has drawn his conclusions from a lease that is not renewed: half as long again, and no sooner than with the default. */
+    /**
+     * By when all parties have reacted to an unrenewed lease: 1.5 times its TTL, and no sooner than with the default.
+     */
     public static long leaseLongOverNanos(Duration rto) {
         return Math.max(seconds(15).toNanos(), of(rto).lease().ttl().toNanos() * 3 / 2);
     }

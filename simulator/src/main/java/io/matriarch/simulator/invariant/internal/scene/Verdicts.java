@@ -9,10 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Where checkers say what they have found. The same finding over and over is told once. */
+/** Collects the checkers' violations and exemptions, and limits repetitions. */
 public final class Verdicts {
 
-    /** Of one invariant in one trial: more would tell the same again. */
+    /** The most violations of one invariant that a trial reports. */
     private static final int MOST = 5;
 
     private final Consumer<Violation> sink;
@@ -30,12 +30,12 @@ public final class Verdicts {
         }
     }
 
-    /** {@code invariant} did not hold, in a window that the design leaves open and admits. */
+    /** {@code invariant} did not hold, under an exemption. */
     public void excused(Invariant invariant, String why) {
         excused.merge("%d %s".formatted(invariant.number(), why), 1, Integer::sum);
     }
 
-    /** How often something was excused, by the number of the invariant and the reason. */
+    /** How often each exemption was used, by invariant number and reason. */
     public SortedMap<String, Integer> excused() {
         return Collections.unmodifiableSortedMap(excused);
     }

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * For whom others vouch: in quorum mode standbys, whose canary they have acknowledged, and in mode async all other members, when they
- * have promised to take no leader key; and how long authority lasts by that.
+ * Tracks extensions of write deadlines: by acknowledged heartbeat writes in quorum mode, and by the failsafe
+ * acknowledgements of all other members in async mode.
  */
 public final class Vouches {
 
@@ -60,7 +60,10 @@ public final class Vouches {
         }
     }
 
-    /** Whether authority by its last canary, counted from when that was sent, has not run out, and no later epoch was taken; or it rightly has no deadline. */
+    /**
+     * Whether its last extension, counted from when it was requested, is valid and no later epoch was acquired; or it
+     * rightly has no deadline.
+     */
     public boolean standFor(InstanceId instance, long atNanos) {
         if (waivers.isWaived(instance) && waivers.needsNoDeadline(instance)) {
             return true;
@@ -71,19 +74,22 @@ public final class Vouches {
                 && !vouch.epoch().isBefore(scene.keyEpoch());
     }
 
-    /** Whether authority by that was given up only after {@code sentNanos}: what was committed until then may be told later. */
+    /**
+     * Whether the failsafe request was withdrawn only after {@code sentNanos}. A commit before that may be acknowledged
+     * later.
+     */
     public boolean stoodAfter(InstanceId instance, long sentNanos) {
         var withdrawn = withdrawnNanos.get(instance);
         return withdrawn != null && sentNanos <= withdrawn;
     }
 
-    /** Whether authority by its last canary has run out; told once. */
+    /** Whether its last extension has expired; true only once for each. */
     public boolean haveEnded(InstanceId instance, long atNanos) {
         var vouch = last.get(instance);
         return vouch != null && atNanos - vouch.sentNanos() > ttlNanos && !vouch.equals(ended.put(instance, vouch));
     }
 
-    /** Who leads: the holder of the key, or while nobody holds it the one that standbys vouch for. */
+    /** The holder of the leader key, or without one the writable instance whose deadline is extended. */
     public Optional<InstanceId> leader(long atNanos) {
         return scene.holder()
                 .or(() -> scene.writable().stream()

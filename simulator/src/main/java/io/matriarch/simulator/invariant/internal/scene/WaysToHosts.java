@@ -4,12 +4,12 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Trouble;
 
-/** What stands between orchestrators and the hosts of instances. */
+/** Which faults keep orchestrators from a host. */
 public final class WaysToHosts {
 
     private WaysToHosts() {}
 
-    /** Whether an orchestrator logs in at the host of {@code instance} as ever in spite of it. */
+    /** Whether an orchestrator can still log in to the host of {@code instance} during that fault. */
     public static boolean leavesAWayTo(InstanceId instance, Trouble trouble) {
         return switch (trouble.fault()) {
             case Fault.AgentFrozen _,

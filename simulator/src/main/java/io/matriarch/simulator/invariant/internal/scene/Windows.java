@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a server may outlive its authority all the same: each reason is an {@link Exemption}, and is counted.
+ * The cases in which a server may stay writable past its write deadline. Each is an {@link Exemption}, and is counted.
  */
 public final class Windows {
 
@@ -18,19 +18,19 @@ public final class Windows {
     /** How long a server may take to end once its agent kills it, at the most. */
     private static final long KILL_NANOS = SECOND / 2;
 
-    /** So long that agent may first wait for the answer to a keepalive that it had sent before. */
+    /** The agent may first wait this long for the answer to an earlier keepalive. */
     private static final long OLD_ANSWER_NANOS = 2 * SECOND;
 
-    /** So long after it was started an agent has heard from etcd, and has killed its server. */
+    /** The time that a new agent needs to hear from etcd and kill its server. */
     private static final long FIRST_ANSWER_NANOS = 3 * SECOND;
 
     /** The same where an orchestrator has to start the agent, which it tries every five seconds. */
     private static final long FIRST_LOOK_NANOS = 5 * SECOND + FIRST_ANSWER_NANOS;
 
-    /** So long it takes an agent that sees its deadman die until there is another. */
+    /** The time that an agent needs to replace a dead watchdog process. */
     private static final long REPLACED_NANOS = SECOND;
 
-    /** So long it takes an agent that looks at its standby twice a second to see that this was promoted, and to kill it. */
+    /** The time that an agent, checking twice a second, needs to notice a manual promotion and kill the server. */
     private static final long SEEN_NANOS = SECOND + KILL_NANOS;
 
     private final Scene scene;
@@ -44,8 +44,8 @@ public final class Windows {
     }
 
     /**
-     * Why {@code instance} may still be writable although its lease is over. Only what no process on its host can prevent: an
-     * agent that is gone or frozen is no reason, for its deadman lives; a deadman that is killed is none, for its agent replaces it.
+     * Why {@code instance} may still be writable after its lease. Only what no process on its host can prevent counts:
+     * the loss of the agent alone or of the watchdog process alone does not.
      */
     public Optional<String> lapse(InstanceId instance, long atNanos) {
         if (revocations.isRevoked(instance)) {
@@ -74,10 +74,7 @@ public final class Windows {
                 : Optional.empty();
     }
 
-    /**
-     * Whether somebody has just promoted {@code instance} past everybody who knows who leads, or has and its agent could not see that: no
-     * longer than until that has looked again.
-     */
+    /** Whether {@code instance} was promoted manually and its agent has had no chance to notice yet. */
     public boolean isPromotedByHand(InstanceId instance, long atNanos) {
         if (scene.isHolder(instance) || scene.isRobbed(instance)) {
             return false;
@@ -112,7 +109,9 @@ public final class Windows {
                 .toList();
     }
 
-    /** Whether its agent had taken the leader key and was lost before it could promote it and guard it, and somebody did so by hand. */
+    /**
+     * Whether its agent had acquired the leader key and was lost before the promotion, which was then done manually.
+     */
     private boolean isPromotedWithoutAnAgent(InstanceId instance, long atNanos) {
         return promotionsByHand(instance, atNanos).stream()
                 .anyMatch(promotion -> scene.troubles().all().stream()
@@ -135,7 +134,10 @@ public final class Windows {
                 || keepsAgentsAway(trouble);
     }
 
-    /** Why {@code instance} may still be started as a primary: as {@link #lapse}, and while it has not heard from etcd since it woke up. */
+    /**
+     * Why {@code instance} may still be started as a primary: as {@link #lapse}, or its machine has resumed and not
+     * heard from etcd yet.
+     */
     public Optional<String> lapseOfAStart(InstanceId instance, long atNanos) {
         return lapse(instance, atNanos)
                 .or(() -> mayNotKnowThatItStoodStill(instance, atNanos)
@@ -143,7 +145,7 @@ public final class Windows {
                         : Optional.empty());
     }
 
-    /** Whether the agent of {@code instance} may not know yet that its machine has stood still, and so that it leads no more. */
+    /** Whether its agent may not know yet that its machine was paused and its lease has expired. */
     public boolean mayNotKnowThatItStoodStill(InstanceId instance, long atNanos) {
         return scene.troubles().all().stream()
                 .anyMatch(trouble -> trouble.fault() instanceof Fault.MachineStalled
@@ -151,7 +153,10 @@ public final class Windows {
                         && trouble.isFelt(atNanos, OLD_ANSWER_NANOS + awakeNanos()));
     }
 
-    /** Whether the deadman was killed while the agent was gone or frozen, or shortly before, so that nobody replaced it. */
+    /**
+     * Whether the watchdog process was killed while, or just before, the agent was gone or frozen, so that it was not
+     * replaced.
+     */
     private boolean isLeftAlone(InstanceId instance, long atNanos) {
         return scene.unwatched(instance)
                 .filter(alone -> alone.untilNanos() - alone.fromNanos() > REPLACED_NANOS)
@@ -161,15 +166,15 @@ public final class Windows {
                 .isPresent();
     }
 
-    /** Whether {@code instance} is writable in such a window while it is another's turn. */
+    /** Whether {@code instance} has an exemption while another instance is the rightful primary. */
     public boolean isOutOfTurn(InstanceId instance, long atNanos) {
         return scene.rightful().filter(leader -> !leader.equals(instance)).isPresent()
                 && lapse(instance, atNanos).isPresent();
     }
 
     /**
-     * While nobody on it asks etcd, or etcd does not answer, a machine whose clock stood still goes on for what is left of its
-     * authority: by that clock the deadman, too, waits for the deadline.
+     * A paused machine's clock has missed the pause. Until its agent gets an answer from etcd, it and the watchdog
+     * process run until the old deadline.
      */
     private boolean isFeltAwake(Trouble stall, InstanceId instance, long atNanos) {
         var authority = lease.ttl().minus(lease.margin()).toNanos() + KILL_NANOS;
@@ -183,8 +188,8 @@ public final class Windows {
     }
 
     /**
-     * The clock of a machine that stood still has not counted that, so its agent learns from etcd, with the next keepalive, that its
-     * lease is over. The time of a kill comes on top.
+     * After a pause the agent learns from its next keepalive that the lease has expired, and then has to kill the
+     * server.
      */
     private long awakeNanos() {
         return Math.max(SECOND, lease.renewEvery().toNanos()) + KILL_NANOS;
@@ -202,7 +207,7 @@ public final class Windows {
                                 && trouble.isFelt(atNanos, awakeNanos()));
     }
 
-    /** Whether {@code instance} may ask etcd in vain. */
+    /** Whether a fault may keep {@code instance} from reaching etcd. */
     public boolean isKeptFromEtcd(InstanceId instance, long atNanos) {
         return scene.troubles().all().stream()
                 .anyMatch(trouble -> keepsFromEtcd(trouble, instance) && trouble.isFelt(atNanos, 0));
@@ -222,7 +227,7 @@ public final class Windows {
                 || fault instanceof Fault.NetworkSlow;
     }
 
-    /** So long after a clock runs right again what was reckoned by the wrong one may still hold. */
+    /** For this long after a clock is right again, deadlines computed with the wrong rate may still apply. */
     private long reckonedWrongNanos() {
         return Math.max(
                 6 * SECOND, lease.ttl().minus(lease.margin().multipliedBy(2)).toNanos());

@@ -19,14 +19,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader acknowledged may be on its successor alone. So the record of the next epoch keeps the sets by which that leader counted (L6 of
- * ADR 11), unless its successor was told that enough of its own standbys have it all. Whether they do is luck, so the record is judged.
+ * A primary's last commits may exist only on its successor. So the next epoch's record keeps the old synchronous sets
+ * (L6 of ADR 11), unless the successor was told that enough of its standbys have those commits. The record is checked,
+ * not the disks, so that luck hides no bug.
  */
 public final class DebtsAreInherited implements Checker {
 
     private final Verdicts verdicts;
 
-    /** For who leads in an epoch, the last one of which its standbys are said to have everything. */
+    /** For each epoch, the last earlier one whose commits its standbys are said to have. */
     private final Map<Epoch, Epoch> settled = new HashMap<>();
 
     private @Nullable StandbyRecord record;

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * In quorum mode a standby that tells of its pledge has been cut off from every leader of an epoch below, tells of all the WAL that it
- * has, and streams under the name of that epoch, or of a later one, ever after (L3 of ADR 11).
+ * In quorum mode a standby that reports itself detached is disconnected from every primary of an older epoch, reports
+ * all the WAL that it has, and from then on streams only under the name of that epoch or a later one (L3 of ADR 11).
  */
 public final class PledgedTakeNothing implements Checker {
 
@@ -99,8 +99,7 @@ public final class PledgedTakeNothing implements Checker {
         if (name != null && isCounted(name) && epochOf(name).isBefore(epoch)) {
             violated(atNanos, "%s has detached for epoch %s, but streams as %s".formatted(instance, epoch, name));
         }
-        // Once the epoch is somebody's it gets more, and already from whoever is to lead in it; the report may have
-        // been on its way.
+        // It receives more WAL once that epoch has a primary or a candidate, and the report may be older than that.
         var getsMore = !scene.keyEpoch().isBefore(epoch)
                 || !latest.getOrDefault(instance, Epoch.NONE).isBefore(epoch);
         var position = report.postgres().position().orElse(Lsn.ZERO);
@@ -120,7 +119,7 @@ public final class PledgedTakeNothing implements Checker {
         }
     }
 
-    /** Who streams since before writes were to wait for standbys is counted by nobody. */
+    /** A standby that has streamed since before quorum mode began is in no synchronous set. */
     private boolean isCounted(String name) {
         return (rpo.isAlwaysQuorum() && !wasStandby) || !epochOf(name).equals(Epoch.NONE);
     }

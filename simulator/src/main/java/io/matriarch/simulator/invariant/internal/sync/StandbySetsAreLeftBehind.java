@@ -25,10 +25,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No failover depends on standbys that may be gone for good, longer than it has to, if nothing disturbs those that are there:
- * <ul>
- *   <li>a former set of standbys is struck from the record soon after all of the new one stream;
- *   <li>who does not stream any more leaves the set, as long as somebody is left who could lead.
+ * A failover does not depend on lost standbys for longer than necessary, if the remaining ones are undisturbed: <ul>
+ * <li>a former synchronous set leaves the record soon after all members of the new one stream;
+ * <li>a standby that has stopped streaming leaves the set, if a promotable one remains.
  * </ul>
  */
 public final class StandbySetsAreLeftBehind implements Checker {
@@ -36,7 +35,7 @@ public final class StandbySetsAreLeftBehind implements Checker {
     /** 5 s more than wal_sender_timeout, for which a standby that is gone keeps its WAL sender. */
     private static final long SOON_NANOS = Duration.ofSeconds(17).toNanos();
 
-    /** Until another orchestrator has taken over and has heard everybody. */
+    /** Until another orchestrator has taken over and has all reports. */
     private static final long TAKEOVER_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final Scene scene;
@@ -123,7 +122,7 @@ public final class StandbySetsAreLeftBehind implements Checker {
                 .findFirst();
     }
 
-    /** Whether the orchestrator knows of nothing but that somebody is missing, and can say so in etcd. */
+    /** Whether a missing standby is the only problem, and the orchestrator can write to etcd. */
     private boolean isLedInPeace(long atNanos, InstanceId leader) {
         return atNanos - changingNanos > SOON_NANOS
                 && scene.journal()
@@ -196,7 +195,7 @@ public final class StandbySetsAreLeftBehind implements Checker {
         };
     }
 
-    /** Whether no orchestrator may notice who is missing, or be able to do something about it. */
+    /** Whether the fault may keep orchestrators from noticing or removing a missing standby. */
     private static boolean holdsUp(Trouble trouble) {
         return trouble.fault() instanceof Fault.DurabilityChanged || FailoversAreGivenUp.disturbs(trouble);
     }

@@ -50,9 +50,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where writes wait for standbys a failover at any moment loses none: PostgreSQL counts by no set that is not on record (L1 of ADR 11), and
- * of some set on record so few lack the last acknowledged write that n-k+1 of it have it among them (L2, L4, L6). Judged by what disks
- * have, so it does not take the failover that would lose something.
+ * With synchronous standbys, a failover at any moment would lose no acknowledged write. PostgreSQL uses only sets that
+ * etcd records (L1 of ADR 11), and in one recorded set any n-k+1 members include one with the last acknowledged write
+ * (L2, L4, L6). The disks are checked, so no failover has to happen.
  */
 public final class WhatIsAcknowledgedIsHeld implements Checker {
 
@@ -60,7 +60,7 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
     private final Disks disks;
     private final Rpo rpo;
     private final Verdicts verdicts;
-    /** By what PostgreSQL of an instance may be counting, as far as its agent has told it. */
+    /** The synchronous sets that each server may be using, as configured by its agent. */
     private final Map<InstanceId, List<ServerWork.Count>> told = new HashMap<>();
 
     private final Set<InstanceId> writable = new HashSet<>();
@@ -73,7 +73,7 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
     private @Nullable StandbyRecord record;
     private @Nullable WriteAcknowledged last;
 
-    /** Who shall lead by force, though not enough have pledged: what it lacks is lost, and an operator has wanted it so. */
+    /** The candidate of a forced failover without enough detached standbys; the operator has accepted the loss. */
     private @Nullable InstanceId forced;
 
     public WhatIsAcknowledgedIsHeld(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
@@ -125,7 +125,7 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
                     told.clear();
                 }
                 if (instance.equals(forced) || waitsForNobody()) {
-                    // What it lacks is lost: because an operator wanted it so, or within pg_rpo.
+                    // What it lacks is lost with an operator's consent, or within pg_rpo.
                     last = null;
                     forced = null;
                 }
@@ -170,7 +170,10 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
         last = null;
     }
 
-    /** Whether writes of whoever leads now, or led before, may have been acknowledged by no standby: then they are lost within {@code pg_rpo}. */
+    /**
+     * Whether the current or previous primary may have committed without a standby. Such writes may be lost within
+     * {@code pg_rpo}.
+     */
     private boolean waitsForNobody() {
         return record == null
                 || record.epoch().isBefore(scene.keyEpoch())
@@ -210,20 +213,20 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
         return evidence.stream().anyMatch(e -> e instanceof Evidence.OrderedByOperator o && o.forced());
     }
 
-    /** WAL is a sequence: who has the last has the others. */
+    /** WAL is sequential, so only the last write has to be tracked. */
     private boolean isLater(WriteAcknowledged write) {
         var timelines = last == null ? 1 : write.timeline().compareTo(last.timeline());
         return timelines > 0 || (timelines == 0 && last != null && write.end().compareTo(last.end()) > 0);
     }
 
-    /** A former leader that has not noticed yet, and waits for nobody: what it acknowledges is lost within {@code pg_rpo}. */
+    /** A former async primary that has not noticed its replacement. Its writes may be lost within {@code pg_rpo}. */
     private boolean isFromAnAsyncPast(InstanceId writer) {
         return !rpo.isAlwaysQuorum()
                 && scene.holder().filter(holder -> !holder.equals(writer)).isPresent()
                 && waitsForNobody(writer);
     }
 
-    /** PostgreSQL that has been told nothing waits for nobody. */
+    /** A server without a configured set commits alone. */
     private boolean waitsForNobody(InstanceId instance) {
         return told.getOrDefault(instance, List.of()).stream()
                 .allMatch(count -> count.standbys().isEmpty());
@@ -244,7 +247,7 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
         }
     }
 
-    /** Whoever has no data cannot pledge, for it cannot say how far it is. */
+    /** A standby without data does not count as lacking: it has no position, so it cannot detach for a failover. */
     private boolean isHeldBy(StandbySet set) {
         var lacking = 0;
         for (var standby : set.standbys()) {
@@ -282,7 +285,7 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
         judgeCounts(atNanos, instance);
     }
 
-    /** A standby may be told beforehand: it counts once it accepts writes. */
+    /** A standby may be configured in advance; the set takes effect when it accepts writes. */
     private void judgeCounts(long atNanos, InstanceId instance) {
         if (writable.contains(instance)) {
             var counts = told.getOrDefault(instance, List.of());
@@ -292,8 +295,8 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
     }
 
     /**
-     * While some processes have heard of another set and others have not, the least number may be enough, of all standbys together: that has to
-     * be on record, too.
+     * While only some processes have reloaded a new set, the smallest count out of the union of the sets may suffice.
+     * etcd has to record that too.
      */
     private void judgeMixture(long atNanos, InstanceId instance, List<ServerWork.Count> counts) {
         var sets = counts.stream()
@@ -337,14 +340,17 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
                         .formatted(instance, count.epoch(), count.standbys()));
     }
 
-    /** What somebody has deleted is recorded anew, as after nobody: so nobody goes by what standbys have until that is settled. */
+    /**
+     * After a manual deletion the record restarts from the empty set, so no failover relies on standbys until it has
+     * settled.
+     */
     private boolean wasDeleted() {
         return record != null
                 && record.inForce().contains(StandbySet.NONE)
                 && scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.KeysDeleted);
     }
 
-    /** Where nothing was ever recorded for an epoch, its leader waits for nobody: that is durability mode async. */
+    /** An epoch without a record is in async mode, and may have only the empty set. */
     private boolean isOnRecord(ServerWork.Count count) {
         if (record != null && record.epoch().equals(count.epoch())) {
             return record.inForce().contains(count.standbys());
@@ -353,8 +359,8 @@ public final class WhatIsAcknowledgedIsHeld implements Checker {
     }
 
     /**
-     * Whoever comes to lead counts by what is on record from its first write. One that was being started for an earlier epoch goes on for a
-     * moment as it did then: by a set that the record has to have among the former ones.
+     * A new primary uses a recorded set from its first write. One that was starting for an earlier epoch keeps its old
+     * set for a moment, which the record has to list as a former one.
      */
     private void judgeBeginning(long atNanos, InstanceId leader) {
         if (record == null

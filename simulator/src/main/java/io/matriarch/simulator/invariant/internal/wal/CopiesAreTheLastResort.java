@@ -28,9 +28,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A data directory is replaced by a copy only when nothing less helps: a copy of a large one takes hours, for which a standby is missing. That is
- * so where it was never of use, a rewind did not come to its end, the leader has removed the WAL that it lacks, its server has ended again and
- * again, or an operator wants it.
+ * A data directory is cloned only if nothing cheaper helps, since a large clone takes hours. That is so if it was never
+ * in use, a rewind did not finish, the primary has removed the WAL that it needs, its server exits repeatedly, or an
+ * operator asks for it.
  */
 public final class CopiesAreTheLastResort implements Checker {
 
@@ -43,7 +43,7 @@ public final class CopiesAreTheLastResort implements Checker {
     private final Verdicts verdicts;
     private final Map<InstanceId, Directory> directories = new TreeMap<>();
 
-    /** What is known of a data directory that has been of use. */
+    /** The state of a data directory that has been in use. */
     private static final class Directory {
         private boolean hopeless;
         private boolean rewinding;
@@ -51,7 +51,9 @@ public final class CopiesAreTheLastResort implements Checker {
         private long inUseNanos;
         private long comparedNanos;
 
-        /** Whatever was wrong with it before it was in use is over. It may have been compared with the next leader's meanwhile. */
+        /**
+         * Clears the problems from before it was in use, but not the result of a later comparison with a new primary.
+         */
         void wasInUse(long atNanos) {
             if (atNanos - inUseNanos > WELL_NANOS) {
                 hopeless &= comparedNanos > inUseNanos;

@@ -24,10 +24,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A4: data is deleted only once its replacement streams, and diverged WAL is kept: whatever replaces a data directory that was in
- * use leaves the old one beside it; that is deleted only once the new one has streamed; and a rewind puts what it takes out of the WAL
- * into quarantine; and no standby receives what does not continue its own WAL. Deleting data that an operator wants deleted is another
- * matter. And once a cluster has a database nobody makes an empty one in its place, or takes what another cluster has left there for it.
+ * A4: data is deleted only once its replacement streams, and diverged WAL is kept. A replaced data directory stays
+ * beside the new one until that has streamed, a rewind quarantines the WAL that it removes, and no standby receives WAL
+ * that does not continue its own. Deletions that an operator requests are exceptions. Also, a cluster with data never
+ * runs initdb, and never uses or replaces another cluster's data directory.
  */
 public final class DataIsNeverDeletedUnreplaced implements Checker {
 
@@ -66,7 +66,7 @@ public final class DataIsNeverDeletedUnreplaced implements Checker {
                         "the data directory of %s was deleted without a replacement: %s".formatted(instance, how));
             }
         } else if (happening instanceof LeftoverDeleted(var instance, var replacementStreams)) {
-            // A stream may end while files are being deleted; what counts is that the copy has proven itself.
+            // Streaming may stop during the deletion; it is enough that the clone has streamed.
             if (!replacementStreams && !used.contains(instance)) {
                 violated(
                         atNanos,

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What an agent says of where the WAL of a server ends that does not run is what it has found on disk. Whoever takes over is measured by
- * it: one that has less, and is held for one that has all, loses the rest.
+ * The end of WAL that an agent reports for a stopped server is the one that it found on disk. Candidates are compared
+ * with it, so too low a value would lose commits.
  */
 public final class EndOfWalIsWhatWasFound implements Checker {
 

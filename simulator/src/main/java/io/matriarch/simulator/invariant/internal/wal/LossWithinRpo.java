@@ -37,18 +37,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Acknowledged bytes lost {@code <= pg_rpo}. A failover may lose up to {@code pg_rpo}. Beyond that it may lose what is
- * written between two checks of the replication lag, at most the WAL acknowledged in the old primary's busiest half second, and only
- * if the excess was not known at the decision: that is an {@link Exemption}, and is shown as loss. What the old primary
- * acknowledged after its successor had been chosen counts against {@code pg_rpo} alone, and where it was held for fenced, nothing of that may be lost at all, unless it came
- * back out of etcd's reach before anybody was told of the successor. A
- * switchover, a restart and whatever else nobody decided may lose nothing: a decision counts once, for the moment at which who was
- * chosen becomes writable. Out of scope, and named in the loss: what an operator forced, what was acknowledged in a window that
- * {@link Windows} admits, and a candidate whose own disk lost WAL with its power after it had been chosen.
+ * Acknowledged bytes lost {@code <= pg_rpo}. A failover may exceed that by the WAL written between two lag checks, at
+ * most the old primary's busiest half second, if the excess was unknown at the decision; that is an {@link Exemption},
+ * and is shown as loss. Writes acknowledged after the successor was chosen count against {@code pg_rpo} alone. If the
+ * old primary was taken for fenced, none of them may be lost, unless it restarted without etcd before the successor was
+ * told. A switchover, a restart or a promotion without a decision may lose nothing, and each decision covers one
+ * promotion. Exempt, and named in the loss, are forced failovers, writes under one of the {@link Windows}, and a chosen
+ * candidate that loses WAL in a power failure.
  */
 public final class LossWithinRpo implements Checker {
 
-    /** What somebody had reported so long before a decision may be what it was decided on. */
+    /** A decision may rest on a report this old. */
     private static final long REPORT_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** An async primary checks its lag every 250 ms; the documented remainder beyond {@code pg_rpo} is what it writes in this time. */
@@ -64,24 +63,24 @@ public final class LossWithinRpo implements Checker {
     private final Map<Long, Decided> carriedOut = new HashMap<>();
     private final Map<String, Long> keysTaken = new HashMap<>();
 
-    /** Who has accepted writes anew and could not tell etcd of it: when an orchestrator dies before it says that another shall lead, nobody knows. */
+    /** Primaries that became writable again without being able to record it in etcd. */
     private final Map<InstanceId, Long> backUnnoticed = new HashMap<>();
 
-    /** When those who were chosen were first told to lead. */
+    /** When each candidate was first told to be primary. */
     private final Map<InstanceId, Long> toldToLead = new HashMap<>();
 
-    /** Whom somebody has promoted by hand: they count from when they lead, if they come to that. */
+    /** Manually promoted instances. They count only once they acquire the leader key. */
     private final Map<InstanceId, BecameWritable> byHand = new HashMap<>();
 
     private final List<Happening.WalLost> lostByDisks = new ArrayList<>();
     private final List<Loss> all = new ArrayList<>();
 
     /**
-     * Who shall lead next.
+     * The decision for a candidate.
      *
-     * @param mayLoseBytes how much of what was known
-     * @param fenced the old leader, when it was held for unable to write
-     * @param known the most WAL that anybody was known to have
+     * @param mayLoseBytes the allowed loss
+     * @param fenced the old primary, if it was taken to be unable to write
+     * @param known the most advanced known WAL position
      */
     private record Decided(long atNanos, long mayLoseBytes, boolean forced, Optional<InstanceId> fenced, Lsn known) {}
 
@@ -118,19 +117,19 @@ public final class LossWithinRpo implements Checker {
         }
     }
 
-    /** Who holds the key needs no window, and quorum mode has none. */
+    /** The holder of the leader key needs no exemption, and quorum mode has none. */
     private String window(long atNanos, WriteAcknowledged write) {
         return scene.isHolder(write.by()) || rpo.isAlwaysQuorum()
                 ? ""
                 : windows.lapse(write.by(), atNanos).orElse("");
     }
 
-    /** {@code became} has happened, and the scene knows of it. */
+    /** Called after the observed state has applied {@code became}. */
     public void after(long atNanos, BecameWritable became) {
         if (windows.isKeptFromEtcd(became.instance(), atNanos)) {
             backUnnoticed.put(became.instance(), atNanos);
         }
-        // Whose standbys were taken away acknowledges nothing, also when the key of its successor was deleted by hand.
+        // A primary whose standbys are detached acknowledges nothing, even if its successor's key was deleted manually.
         var outOfTurn = rpo.isAlwaysQuorum()
                 ? revocations.isRevoked(became.instance()) && !scene.isHolder(became.instance())
                 : windows.isOutOfTurn(became.instance(), atNanos);
@@ -159,7 +158,10 @@ public final class LossWithinRpo implements Checker {
         }
     }
 
-    /** Of a leader that was stopped, or silent and without its lease; one that is told to stop may write until it hears that. */
+    /**
+     * The old primary, if it was stopped or unreachable. One that is only told to stop may write until it gets that
+     * message.
+     */
     private static Optional<InstanceId> fenced(FailoverStarted started) {
         var fenced = started.evidence().stream()
                 .anyMatch(x -> x instanceof Evidence.AgentUnreachable || x instanceof Evidence.PostgresStopped);
@@ -236,7 +238,10 @@ public final class LossWithinRpo implements Checker {
         all.add(new Loss(cause(gone.atNanos()), gone.atNanos(), gone.bytes(), gone.writes(), excluded));
     }
 
-    /** Unless it has taken the key anew since, or come back where it is: then it may write until it is told of the other. */
+    /**
+     * False if it has acquired the key again or restarted in place since; it may then write until it learns of its
+     * successor.
+     */
     private boolean isHeldForFenced(Decided decided, Losses.Gone gone) {
         var old = gone.from();
         var back = backUnnoticed.getOrDefault(old, 0L);

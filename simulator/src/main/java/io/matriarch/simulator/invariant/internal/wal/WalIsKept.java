@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Soon after a server has begun to accept writes it keeps WAL for every other member, also for those that are away: who comes back
- * to a leader that has not done so may have to copy everything.
+ * Soon after a server becomes writable, it retains WAL for every other member, including absent ones, which might
+ * otherwise need a clone.
  */
 public final class WalIsKept implements Checker {
 
@@ -59,7 +59,7 @@ public final class WalIsKept implements Checker {
         }
     }
 
-    /** Of those that are declared to stream from another, that other sees to it. */
+    /** A cascading standby has its slot on its own upstream. */
     private boolean isForAllOthers(List<String> slots, InstanceId leader) {
         return scene.journal().stream()
                 .flatMap(state -> state.instances().values().stream())
@@ -68,7 +68,7 @@ public final class WalIsKept implements Checker {
                         || instance.spec().patroni().replicatefrom().isPresent());
     }
 
-    /** Whatever disturbs its host may disturb that as well: then it has as long again. So it has when its agent is gone, which does that. */
+    /** The time limit starts again after a fault on its host, or while its agent is missing. */
     private void judge(long atNanos, InstanceId leader) {
         if (scene.agentSinceNanos(leader)
                         .filter(since -> atNanos - since >= SOON_NANOS)
