@@ -47,11 +47,11 @@ import java.util.TreeSet;
  * Where agents may decide, every action was durably recorded before, and reaches the journal:
  * <ul>
  *   <li>only the holder of the decider key appends to the decision log, and overwrites no entry;
- *   <li>nobody is told to detach or to lead in an epoch that etcd has not reserved for it, and no epoch is reserved for two candidates;
+ *   <li>no agent is told to detach or to be primary in an epoch that etcd has not reserved for it, and no epoch is reserved for two candidates;
  *   <li>agents decide nothing but failover, rejoin and the switchover from a full disk, and replace no primary after a pause is stored;
  *   <li>the journal has each event of the agents once, in order, marked with who decided it, before the log is deleted;
  *   <li>no imported event reopens the change that has promoted the present primary;
- *   <li>each leader change that the journal begins also ends there, whoever went on deciding.
+ *   <li>each leader change that the journal begins also ends there, even if the decider changes.
  * </ul>
  */
 public final class DecisionsReachTheJournal implements Checker {

@@ -8,7 +8,7 @@ import io.matriarch.simulator.invariant.internal.scene.Revocations;
 import io.matriarch.simulator.invariant.internal.scene.Scene;
 import io.matriarch.simulator.invariant.internal.scene.Verdicts;
 
-/** No server becomes writable while another is, whoever manages them. One whose synchronous standbys were detached acknowledges nothing, and does not count. */
+/** No server becomes writable while another is, under Matriarch or Patroni. One whose synchronous standbys were detached acknowledges nothing, and does not count. */
 public record OnePrimaryAtATime(Scene scene, Revocations revocations, Verdicts verdicts) implements Checker {
     @Override
     public void on(long atNanos, Happening happening) {

@@ -33,7 +33,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Whoever acknowledges a write has every commit that was acknowledged before, by what its disk holds, also across major upgrades. A rollback may
+ * A server that acknowledges a write has every commit that was acknowledged before, by what its disk holds, also across major upgrades. A rollback may
  * lose the writes since the upgrade, a restore or a forced promotion any, and an async failover {@code pg_rpo}. Each decision counts for one primary.
  * So does a consent to discard data, which covers only the commits that were acknowledged before it.
  */
