@@ -59,6 +59,6 @@ final class HarmPlans {
                     kind.lasts() ? draw.moment(most.dividedBy(2), most) : Duration.ZERO,
                     kind.draw(draw)));
         }
-        return faults;
+        return List.copyOf(faults);
     }
 }

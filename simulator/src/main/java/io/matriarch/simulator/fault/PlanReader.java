@@ -227,7 +227,7 @@ final class PlanReader {
         for (var index = 0; index < array.size(); index++) {
             fault("faults[%d]".formatted(index), array.get(index)).ifPresent(faults::add);
         }
-        return faults;
+        return List.copyOf(faults);
     }
 
     private Optional<PlannedFault> fault(String path, JsonNode node) {

@@ -55,7 +55,7 @@ final class StandbyPlans {
             }
             default -> {}
         }
-        return faults;
+        return List.copyOf(faults);
     }
 
     private static Fault fault(FaultKind kind, Draw draw) {

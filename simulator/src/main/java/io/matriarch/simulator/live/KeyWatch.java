@@ -17,7 +17,7 @@ final class KeyWatch implements AutoCloseable {
 
     KeyWatch(Lab lab) {
         watch = new EtcdLeaderWatch(new EtcdChoice(lab.etcdUrls()), lab.time().ticker());
-        var unused = watch.watch(lab.cluster(), lab.settings().namespace(), List.of(), this::hear);
+        var _ = watch.watch(lab.cluster(), lab.settings().namespace(), List.of(), this::hear);
     }
 
     /** From now on the observations of another trial are added to, beginning with who holds it now. */

@@ -242,7 +242,7 @@ public final class Node {
             }
             if (running.isListening()
                     && !running.isFrozen()
-                    && (wasCutOff || !running.hasOrchestrator())
+                    && (wasCutOff || !running.socket().hasOrchestrator())
                     && isRemoved(running.keptConfig())) {
                 running.endAsRemoved();
             } else {

@@ -27,12 +27,12 @@ final class VirtualLink implements Link, Dial.Caller {
     private static final long START_POLL_NANOS = Duration.ofMillis(100).toNanos();
 
     /** One attempt to be answered by an agent. */
-    private final class Greeting implements VirtualAgent.Peer {
+    private final class Greeting implements VirtualControlSocket.Peer {
         private final long listenUntilNanos;
         private final Duration answering;
         private final Consumer<String> unanswered;
-        private Optional<VirtualAgent> agent = Optional.empty();
-        private Optional<VirtualAgent.Channel> channel = Optional.empty();
+        private Optional<VirtualControlSocket> socket = Optional.empty();
+        private Optional<VirtualControlSocket.Channel> channel = Optional.empty();
         private Optional<Ticket> patience = Optional.empty();
         private long checkedNanos = way.time().nowNanos();
         private boolean welcomed;
@@ -50,14 +50,14 @@ final class VirtualLink implements Link, Dial.Caller {
 
         void knock() {
             there().atNode(() -> {
-                var listener = there().node().process().filter(VirtualAgent::isListening);
+                var listener = there().node().process().filter(VirtualAgent::isListening).map(VirtualAgent::socket);
                 if (listener.isEmpty()) {
                     var hasProcess = there().node().process().isPresent();
                     there().atOrchestrator(() -> notOpened(hasProcess));
                     return;
                 }
                 var opened = listener.get().connect(this);
-                agent = listener;
+                socket = listener;
                 channel = Optional.of(opened);
                 there().atOrchestrator(this::opened);
             });
@@ -103,12 +103,12 @@ final class VirtualLink implements Link, Dial.Caller {
         }
 
         void say(ToAgent message) {
-            there().atNode(() -> agent.ifPresent(a -> channel.ifPresent(c -> a.hear(c, message))));
+            there().atNode(() -> socket.ifPresent(a -> channel.ifPresent(c -> a.hear(c, message))));
         }
 
         /** At the node: our end of the channel is closed. */
         void hangUp() {
-            agent.ifPresent(a -> channel.ifPresent(a::hungUp));
+            socket.ifPresent(a -> channel.ifPresent(a::hungUp));
         }
 
         @Override

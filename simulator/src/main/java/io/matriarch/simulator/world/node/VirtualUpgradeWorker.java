@@ -146,6 +146,6 @@ final class VirtualUpgradeWorker {
     }
 
     private void tell(UpgradeMessage message) {
-        agent.broadcast(new FromAgent.Upgrade(message));
+        agent.socket().broadcast(new FromAgent.Upgrade(message));
     }
 }

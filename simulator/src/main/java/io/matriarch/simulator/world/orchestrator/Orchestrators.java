@@ -254,7 +254,7 @@ public final class Orchestrators {
     }
 
     private void die(int number, String why) {
-        up.remove((Integer) number);
+        up.removeIf(other -> other == number);
         Optional.ofNullable(hosting.get(number)).ifPresent(dying -> leave(dying, why));
         if (hosting.isEmpty()) {
             time.after(takeoverDelay, this::takeOver);

@@ -25,7 +25,7 @@ final class Canaries {
                     () -> done.accept(new Outcome.Failed("synchronous_standby_names differs from the expected value")));
         } else {
             var sent = agent.machine.time.nowNanos();
-            server.take(BYTES, rule.isPresent(), answer -> {
+            server.commits.submit(BYTES, rule.isPresent(), answer -> {
                 if (answer instanceof WriteAnswer.Committed) {
                     count.ifPresent(counted -> agent.machine.history.note(
                             new Happening.CanaryAcknowledged(agent.machine.self, counted.epoch(), sent)));

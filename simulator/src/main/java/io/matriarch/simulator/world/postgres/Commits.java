@@ -43,8 +43,29 @@ final class Commits {
         return flushing;
     }
 
-    /** A write that wants to be committed. */
-    void write(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
+    /** Accepts a write. It waits while the server's processes are stopped. */
+    void submit(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
+        if (server.isHung() || server.machine.isStalled()) {
+            waits(bytes, counted, answer);
+            return;
+        }
+        switch (server.phase()) {
+            case DOWN -> answer.accept(new WriteAnswer.Refused("connection refused"));
+            case STARTING -> answer.accept(new WriteAnswer.Refused("the database system is starting up"));
+            case STOPPING -> answer.accept(new WriteAnswer.Refused("the database system is shutting down"));
+            case RUNNING -> {
+                if (!server.isPrimary()) {
+                    answer.accept(new WriteAnswer.Refused("cannot execute INSERT in a read-only transaction"));
+                } else if (server.isExhausted()) {
+                    answer.accept(new WriteAnswer.Refused("sorry, too many clients already"));
+                } else {
+                    write(bytes, counted, answer);
+                }
+            }
+        }
+    }
+
+    private void write(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
         server.foresight.makeWay();
         unflushed.add(new Commit(insertCommit(server.data(), bytes), counted, server.machine.now(), answer));
         flush();
@@ -62,13 +83,13 @@ final class Commits {
     }
 
     /** A write has come that nobody takes up yet: the processes do not get to run. */
-    void waits(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
+    private void waits(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
         waiting.add(new Waiting(bytes, counted, answer));
     }
 
     void takeWaiting() {
         for (var next = waiting.poll(); next != null; next = waiting.poll()) {
-            server.take(next.bytes(), next.counted(), next.answer());
+            submit(next.bytes(), next.counted(), next.answer());
         }
     }
 

@@ -33,7 +33,7 @@ final class GivingWay {
         agent.activity = ServerState.STOPPING;
         var self = new GivingWay(agent, stop, done);
         agent.after(SHIPPING_NANOS, self::shutDown);
-        agent.server.sendClientsAway(
+        agent.server.shutdown.sendClientsAway(
                 agent.guarded(() -> successor.get().expectAcknowledgement(agent.guarded(self::kill))));
     }
 

@@ -223,7 +223,7 @@ final class Lifecycle {
         }
 
         void begin() {
-            server.promote();
+            server.startup.promote();
             look();
         }
 

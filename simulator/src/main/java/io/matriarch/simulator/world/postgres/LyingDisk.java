@@ -56,6 +56,16 @@ record LyingDisk(Server server) {
         };
     }
 
+    /** Loses the WAL that was written but not flushed, as a power loss does. */
+    void loseUnsynced() {
+        var data = server.disk.data();
+        if (data != null && data.written > data.flushed) {
+            server.machine.history.note(new Happening.WalDiscarded(
+                    server.machine.self, data.branch.timeline, new Lsn(data.flushed), new Lsn(data.written), false));
+            data.endAt(data.flushed);
+        }
+    }
+
     private long recent(Data data) {
         return server.machine.random.nextLong(Math.max(data.redo + 1, data.flushed - RECENT_BYTES), data.flushed);
     }

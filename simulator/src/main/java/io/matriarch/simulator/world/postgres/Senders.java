@@ -49,7 +49,7 @@ final class Senders {
         var links = new ArrayList<StandbyLink>(all.size());
         all.forEach(stream -> links.add(stream.link()));
         links.sort((one, other) -> one.applicationName().compareTo(other.applicationName()));
-        return links;
+        return List.copyOf(links);
     }
 
     void flowChanged() {

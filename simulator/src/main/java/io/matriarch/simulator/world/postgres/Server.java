@@ -10,13 +10,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The processes of one server, from start to end: a primary or a standby, and what happens to them. */
+/**
+ * The processes of one server, primary or standby: their state, checkpoints and exit. {@link StartupProcess} recovers
+ * and promotes it, and {@link FastShutdown} stops it.
+ */
 final class Server {
 
-    /** How far its main process is. */
+    /** The state of the postmaster. */
     enum Phase {
         /** No process runs. */
         DOWN,
@@ -27,13 +29,14 @@ final class Server {
         STOPPING
     }
 
+    static final long CHECKPOINT_BYTES = 120;
+
+    /** How often a process that waits for the disk tries again. */
+    static final long DISK_POLL_NANOS = 50_000_000L;
+
     private static final long SNAPSHOT_NANOS = 15_000_000_000L;
     private static final long SNAPSHOT_BYTES = 56;
     private static final long CHECKPOINT_NANOS = 300_000_000_000L;
-    private static final long CHECKPOINT_BYTES = 120;
-    private static final long MESSAGE_BYTES = 72;
-    private static final long END_OF_RECOVERY_BYTES = 48;
-    private static final long FULL_DISK_CHECK_NANOS = 50_000_000L;
 
     final Machine machine;
     final Disk disk;
@@ -42,9 +45,11 @@ final class Server {
     final Foresight foresight;
     final Senders senders;
     final WalReceiver receiver;
+    final StartupProcess startup;
+    final FastShutdown shutdown;
     final Replay replay = new Replay();
+    final FlushLog log = new FlushLog();
 
-    private final FlushLog log = new FlushLog();
     private final ArrayDeque<Runnable> heldBack = new ArrayDeque<>();
     private final List<Runnable> exitWatchers = new ArrayList<>();
     private Parameters parameters = Parameters.DEFAULTS;
@@ -55,9 +60,6 @@ final class Server {
     private boolean hung;
     private boolean frozen;
     private boolean exhausted;
-    private boolean promotionAsked;
-    private boolean promoting;
-    private boolean clientsAreAway;
     private boolean lingers;
     private int incarnation;
 
@@ -72,6 +74,8 @@ final class Server {
         foresight = new Foresight(this);
         senders = new Senders(this);
         receiver = new WalReceiver(this);
+        startup = new StartupProcess(this);
+        shutdown = new FastShutdown(this);
     }
 
     Phase phase() {
@@ -82,7 +86,7 @@ final class Server {
         return phase != Phase.DOWN;
     }
 
-    /** Whether a process of it is left although the main one is gone: one that waits for the disk cannot be killed. */
+    /** Whether a process is left after the postmaster has exited: one that waits for the disk cannot be killed. */
     boolean lingers() {
         return lingers;
     }
@@ -100,7 +104,7 @@ final class Server {
         return hung || frozen;
     }
 
-    /** Whether its processes get to run. */
+    /** Whether its processes get CPU time. */
     boolean acts() {
         return machine.isUp() && !machine.isStalled() && !isHung();
     }
@@ -122,29 +126,29 @@ final class Server {
         return parameters;
     }
 
-    /** A server that runs goes on with some of what it was started with. */
+    /** Reloads the parameters. Those that need a restart keep their values. */
     void configure(Parameters fresh) {
         parameters = fresh;
         said = startedWith.seenWith(fresh);
     }
 
-    /** What it makes of its parameters. */
+    /** The parameters in force, and those pending a restart. */
     ParameterReport said() {
         return said;
     }
 
-    /** @throws NullPointerException when there is no whole data directory; a server that runs has one */
+    /** @throws NullPointerException if there is no intact data directory; a running server has one */
     Data data() {
         foresight.settle();
         return Objects.requireNonNull(disk.data(), "no data directory");
     }
 
-    /** Called, once, when the processes are gone. */
+    /** Calls {@code watcher} once, when the processes have exited. */
     void onExit(Runnable watcher) {
         exitWatchers.add(watcher);
     }
 
-    /** Lets one of its processes do something later: not while they are stopped, and not after they have ended. */
+    /** Schedules a step of a server process. It waits while the processes are stopped, and is dropped if they exit. */
     Ticket after(long delayNanos, Runnable what) {
         var mine = incarnation;
         return machine.after(delayNanos, () -> {
@@ -154,7 +158,7 @@ final class Server {
         });
     }
 
-    /** Lets one of its processes do something as soon as they get to run. */
+    /** Runs a step of a server process as soon as the processes get CPU time. */
     void whenActing(Runnable what) {
         if (isHung() || machine.isStalled()) {
             heldBack.add(what);
@@ -163,14 +167,14 @@ final class Server {
         }
     }
 
-    /** Elsewhere its standbys leave nothing behind, such as a slot. */
+    /** A standby of another cluster has no slot on this server. */
     boolean isOfSameCluster(Server other) {
         return machine.self.cluster().equals(other.machine.self.cluster());
     }
 
-    // Its life
+    // Start and checkpoints
 
-    /** The main process is there; the rest comes by itself. */
+    /** Starts the postmaster, which then recovers. */
     void start(boolean asPrimary, @Nullable Upstream upstream) {
         var data = data();
         incarnation++;
@@ -178,70 +182,21 @@ final class Server {
         configure(parameters);
         phase = Phase.STARTING;
         primary = asPrimary && !data.standby;
-        promotionAsked = asPrimary && data.standby;
-        promoting = false;
+        startup.reset(asPrimary && data.standby);
         receiver.follow(upstream);
         log.restart(machine.now(), data.flushed);
-        var crashed = primary && !data.cleanlyShutDown;
-        data.cleanlyShutDown = false;
-        var takes = crashed
-                ? machine.draw(machine.calibration.crashRecovery())
-                : machine.draw(machine.calibration.startClean());
-        after(takes + data.recoveryNanos + Replay.nanosFor(data.written - data.redo), this::recovered);
+        startup.recover(data);
     }
 
-    private void recovered() {
-        if (machine.cannotCreateFiles()) {
-            end("PANIC: could not write to file: No space left on device");
-            return;
-        }
-        if (machine.fsyncIsStalled()) {
-            after(FULL_DISK_CHECK_NANOS, this::recovered);
-            return;
-        }
-        var data = data();
-        if (!recoversWal(data)) {
-            return;
-        }
-        data.endAt(data.written);
-        phase = Phase.RUNNING;
-        replay.startAt(data.flushed, machine.now());
-        log.add(machine.now(), data.flushed);
-        if (primary) {
-            checkpoint();
-            becomeWritable();
-        } else if (promotionAsked) {
-            beginPromotion();
-        } else {
-            receiver.start();
-        }
-        after(CHECKPOINT_NANOS, this::checkpointInTime);
+    void enter(Phase next) {
+        phase = next;
     }
 
-    /** Recovery takes the first unreadable record for the end of WAL. A standby can fetch what it lacks, its checkpoint too. */
-    private boolean recoversWal(Data data) {
-        var faults = data.faults;
-        if (faults.empty && primary) {
-            end("PANIC: could not locate a valid checkpoint record");
-            return false;
-        }
-        if (faults.empty && !receiver.couldStream()) {
-            after(FULL_DISK_CHECK_NANOS, this::recovered);
-            return false;
-        }
-        faults.empty = false;
-        faults.receivedSinceStart = false;
-        faults.replayEndsAt = data.readable() < data.written ? data.readable() : WalFaults.NOWHERE;
-        if (primary && (data.readable() < data.written || faults.lostUpTo > data.written)) {
-            data.truncate(data.readable());
-            data.branch = data.branch.fork(data.written, data.branch.timeline, machine.self);
-            faults.lostUpTo = 0;
-            log.restart(machine.now(), data.flushed);
-        }
-        return true;
+    void becomePrimary() {
+        primary = true;
     }
 
-    /** Whether its replay has stopped at a record that it cannot read. */
+    /** Whether replay has stopped at an unreadable record. */
     boolean isStuck() {
         return phase == Phase.RUNNING
                 && !primary
@@ -249,7 +204,7 @@ final class Server {
                 && data().faults.replayEndsAt != WalFaults.NOWHERE;
     }
 
-    private void becomeWritable() {
+    void becomeWritable() {
         noteWritable();
         after(SNAPSHOT_NANOS, this::logSnapshot);
     }
@@ -268,12 +223,17 @@ final class Server {
         }
     }
 
-    private void checkpointInTime() {
-        checkpoint();
-        after(CHECKPOINT_NANOS, this::checkpointInTime);
+    void scheduleCheckpoint() {
+        after(CHECKPOINT_NANOS, () -> {
+            checkpoint();
+            scheduleCheckpoint();
+        });
     }
 
-    /** Of a primary, or a standby's restart point. Nothing while it does something else, or the disk does not take it. */
+    /**
+     * Writes a checkpoint, or a restartpoint on a standby. Returns false unless the server is running and the disk
+     * accepts it.
+     */
     boolean checkpoint() {
         if (phase != Phase.RUNNING || machine.fsyncIsStalled()) {
             return false;
@@ -290,52 +250,9 @@ final class Server {
         return true;
     }
 
-    /** WAL cannot be written. */
+    /** Exits because WAL cannot be written. */
     void panic() {
         end("PANIC: could not write to file: No space left on device");
-    }
-
-    // Promotion
-
-    /** The promote file is there and the signal was sent. */
-    void promote() {
-        whenActing(() -> {
-            promotionAsked = true;
-            if (phase == Phase.RUNNING && !primary && !promoting) {
-                beginPromotion();
-            }
-        });
-    }
-
-    private void beginPromotion() {
-        promoting = true;
-        receiver.stop("promotion");
-        if (replay.isPaused()) {
-            replay.pause(false, machine.now(), data().flushed);
-        }
-        var backlog = data().flushed - replay.at(machine.now(), data().flushed);
-        after(Replay.nanosFor(backlog) + machine.draw(machine.calibration.promote()), this::forkOff);
-    }
-
-    private void forkOff() {
-        if (phase != Phase.RUNNING) {
-            return;
-        }
-        if (machine.cannotCreateFiles()) {
-            panic();
-            return;
-        }
-        if (machine.fsyncIsStalled()) {
-            after(FULL_DISK_CHECK_NANOS, this::forkOff);
-            return;
-        }
-        senders.endAll(WalReceiver.END_OF_TIMELINE);
-        data().fork(machine.self);
-        primary = true;
-        promoting = false;
-        promotionAsked = false;
-        commits.flushAllAnd(END_OF_RECOVERY_BYTES);
-        becomeWritable();
     }
 
     void pauseReplay(boolean on) {
@@ -345,31 +262,7 @@ final class Server {
         receiver.stopIfStuck();
     }
 
-    // Clients
-
-    /** A write has come; it waits as long as the processes do not get to run. */
-    void take(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
-        if (isHung() || machine.isStalled()) {
-            commits.waits(bytes, counted, answer);
-            return;
-        }
-        switch (phase) {
-            case DOWN -> answer.accept(new WriteAnswer.Refused("connection refused"));
-            case STARTING -> answer.accept(new WriteAnswer.Refused("the database system is starting up"));
-            case STOPPING -> answer.accept(new WriteAnswer.Refused("the database system is shutting down"));
-            case RUNNING -> {
-                if (!primary) {
-                    answer.accept(new WriteAnswer.Refused("cannot execute INSERT in a read-only transaction"));
-                } else if (exhausted) {
-                    answer.accept(new WriteAnswer.Refused("sorry, too many clients already"));
-                } else {
-                    commits.write(bytes, counted, answer);
-                }
-            }
-        }
-    }
-
-    /** Whether every write that arrives is committed as soon as it is flushed, and nothing else is being flushed. */
+    /** Whether an arriving write is committed as soon as it is flushed, and no other flush is in progress. */
     boolean takesWritesUndisturbed() {
         return isWritable()
                 && acts()
@@ -379,73 +272,14 @@ final class Server {
                 && commits.isUndisturbed();
     }
 
-    // Its end
+    // Exit
 
-    /** A fast shutdown: clients are sent away, a checkpoint ends the WAL, and every standby gets all of it. */
-    void shutDown() {
-        whenActing(this::beginShutdown);
-    }
-
-    /** Nobody writes any more, and what was committed is flushed; {@code then} is called when it is. */
-    void sendClientsAway(Runnable then) {
-        clientsAreAway = true;
-        endClients("demoted in a switchover");
-        after(machine.draw(machine.calibration.fastShutdown()) / 2, () -> {
-            if (!machine.fsyncIsStalled()) {
-                commits.flushAllAnd(MESSAGE_BYTES);
-                then.run();
-            }
-        });
-    }
-
-    private void endClients(String why) {
-        foresight.spoil();
-        ceaseToBeWritable(why);
-        phase = Phase.STOPPING;
-        promoting = false;
-        commits.breakAll("terminating connection due to administrator command");
-    }
-
-    private void beginShutdown() {
-        if (phase == Phase.DOWN || (phase == Phase.STOPPING && !clientsAreAway)) {
-            return;
-        }
-        clientsAreAway = false;
-        var recovering = phase == Phase.STARTING;
-        endClients("shutdown");
-        receiver.stop("shutdown");
-        after(machine.draw(machine.calibration.fastShutdown()), () -> {
-            if (recovering) {
-                end("shut down during recovery");
-            } else {
-                finishShutdown();
-            }
-        });
-    }
-
-    private void finishShutdown() {
-        if (machine.fsyncIsStalled()) {
-            after(FULL_DISK_CHECK_NANOS, this::finishShutdown);
-            return;
-        }
-        if (primary && machine.cannotCreateFiles()) {
-            panic();
-            return;
-        }
-        if (primary) {
-            commits.flushAllAnd(CHECKPOINT_BYTES);
-        }
-        data().checkpointed(parameters, primary ? data().flushed : replayed());
-        data().cleanlyShutDown = true;
-        senders.drain(() -> end("shut down"));
-    }
-
-    /** Whether the checkpoint of its shutdown is on the disk. */
+    /** Whether the shutdown checkpoint is on disk. */
     boolean isShutDownOnDisk() {
         return data().cleanlyShutDown;
     }
 
-    /** Every process of it is gone; their machine is not. */
+    /** All its processes exit; the machine stays up. */
     void end(String why) {
         if (phase != Phase.DOWN) {
             foresight.spoil();
@@ -454,7 +288,7 @@ final class Server {
         }
     }
 
-    /** The machine is gone, and so is who would have heard of it. */
+    /** The machine crashes, so no exit listener is called. */
     void vanish() {
         exitWatchers.clear();
         foresight.spoil();
@@ -475,8 +309,8 @@ final class Server {
         }
         phase = Phase.DOWN;
         primary = false;
-        promoting = false;
-        clientsAreAway = false;
+        startup.abortPromotion();
+        shutdown.serverEnded();
         hung = false;
         frozen = false;
         incarnation++;
@@ -488,33 +322,33 @@ final class Server {
         watchers.forEach(Runnable::run);
     }
 
-    private void ceaseToBeWritable(String why) {
+    void ceaseToBeWritable(String why) {
         if (isWritable()) {
             machine.history.note(new Happening.CeasedToBeWritable(machine.self, why));
         }
     }
 
-    // Its WAL
+    // WAL
 
-    /** Takes over what has been received by now. */
+    /** Brings the lazily computed WAL positions up to the present. */
     void settle() {
         foresight.settle();
         receiver.settle();
     }
 
-    /** How far a standby has applied what it has received. */
+    /** How far a standby has replayed. */
     long replayed() {
         return replay.at(machine.now(), Math.min(data().flushed, data().faults.replayEndsAt));
     }
 
-    /** What it had flushed, and so would have sent on, at a moment not long ago. */
+    /** The flush position at a recent moment, which is what it could have sent by then. */
     long flushedAt(long nanos) {
         foresight.settle();
         var stream = receiver.stream();
         return stream == null ? log.at(nanos) : stream.flushedAt(nanos);
     }
 
-    /** Whether it gets its WAL from {@code other}, directly or through others. */
+    /** Whether it streams from {@code other}, directly or in a cascade. */
     boolean streamsFrom(Server other) {
         for (var stream = receiver.stream(); stream != null; stream = stream.up.receiver.stream()) {
             if (stream.up == other) {
@@ -524,7 +358,7 @@ final class Server {
         return false;
     }
 
-    /** When the last flush before that moment was. */
+    /** The time of the last flush before that moment. */
     long lastFlushBefore(long nanos) {
         foresight.settle();
         var stream = receiver.stream();
@@ -535,12 +369,12 @@ final class Server {
         log.add(machine.now(), data().flushed);
     }
 
-    /** What is flushed now was so at a moment that has passed, and nothing has been since. */
+    /** Records that the present flush position was reached at an earlier moment. */
     void flushedAsOf(long nanos) {
         log.add(nanos, Objects.requireNonNull(disk.data()).flushed);
     }
 
-    // What is done to it
+    // Signals and faults
 
     void hang(boolean on) {
         if (on == hung || (on && phase == Phase.DOWN)) {
@@ -572,7 +406,7 @@ final class Server {
         return frozen;
     }
 
-    /** What was held back happens now, in its order, as long as the processes live. */
+    /** Runs the steps that were held back, in order, until the processes stop again. */
     void goOn() {
         while (!isHung() && !machine.isStalled() && !heldBack.isEmpty()) {
             heldBack.poll().run();
@@ -582,16 +416,11 @@ final class Server {
         }
     }
 
-    /** Something between it and its peers may flow again, or not any more. */
+    /** Called when a connection to a peer may have been interrupted or restored. */
     void flowChanged() {
         foresight.spoil();
         receiver.flowChanged();
         senders.flowChanged();
-    }
-
-    /** Those who had a connection with it when its machine was lost are told now that there is none. */
-    void peersMeetClosedEnds() {
-        senders.meetClosedEnds();
     }
 
     void fsyncGoesOn() {
@@ -599,12 +428,12 @@ final class Server {
         commits.fsyncGoesOn();
     }
 
-    /** A standby finds the disk full when more WAL comes. */
+    /** A standby notices a full disk when more WAL arrives. */
     void watchFullDisk() {
         if (phase == Phase.RUNNING && !primary) {
             settle();
             var before = data().flushed;
-            after(FULL_DISK_CHECK_NANOS, () -> {
+            after(DISK_POLL_NANOS, () -> {
                 settle();
                 if (machine.diskIsFull() && data().flushed > before) {
                     panic();

@@ -42,7 +42,7 @@ final class Shutdown {
         agent.activity = ServerState.STOPPING;
         var shutdown = new Shutdown(agent, patience, done);
         agent.server.onExit(agent.guarded(shutdown::finish));
-        agent.server.shutDown();
+        agent.server.shutdown.request();
         shutdown.check();
     }
 

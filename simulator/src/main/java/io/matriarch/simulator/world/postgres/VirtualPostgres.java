@@ -25,41 +25,36 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 
 /**
- * One PostgreSQL server and its data directory, from the first initdb on and across crashes of its machine. It does what an agent's
- * {@code LocalPostgres} would have a real one do, with the same outcomes, and answers clients as a real one would.
+ * One PostgreSQL server and its data directory, from initdb on and across crashes of its machine. It gives the agent
+ * the same outcomes as {@code LocalPostgres}, answers clients, and takes faults.
  *
- * <p>Answers come later, never within the call; none comes from a machine that has crashed meanwhile.
+ * <p>Results arrive later, never within the call, and not at all if the machine crashes first.
  */
 public final class VirtualPostgres {
 
-    /** {@code by} of a kill that comes from the agent itself. */
+    /** {@code by} of a kill by the agent's loop. */
     public static final String AGENT = "agent";
 
-    /** {@code by} of a kill that comes from the watch over its deadline, in the same process. */
+    /** {@code by} of a kill by the agent's thread that watches the write deadline. */
     public static final String WATCH = "watch";
 
-    /** {@code by} of a kill that comes from the deadman, a process beside the agent. */
+    /** {@code by} of a kill by the watchdog process. */
     public static final String DEADMAN = "deadman";
-
-    private static final int BUSY_IN = 4;
-    private static final long LONGEST_CHECKPOINT_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final InstanceId self;
     private final NodeAddress address;
-    private final RandomGenerator checkpoints;
     private final Machine machine;
     private final Disk disk = new Disk();
     private final Server server;
     private final AgentSide agent;
     private final Questions questions;
     private final Lifecycle lifecycle;
-    private final Counting counting;
     private final Copies copies;
     private final Sight sight;
     private final Directories directories;
+    private final WorkDispatcher dispatcher;
     private final Peers peers;
 
     public VirtualPostgres(
@@ -74,16 +69,15 @@ public final class VirtualPostgres {
         this.self = self;
         this.address = address;
         this.peers = peers;
-        checkpoints = chance.of("checkpoints " + self);
         machine = new Machine(self, time, chance.of("postgres " + self), calibration, network, history);
         server = new Server(machine, disk, peers);
         agent = new AgentSide(machine, server, disk);
         questions = new Questions(agent, peers);
         lifecycle = new Lifecycle(agent);
-        counting = new Counting(agent, lifecycle);
         copies = new Copies(agent, questions);
         sight = new Sight(agent);
         directories = new Directories(agent, other -> peers.at(other).orElseThrow().directories);
+        dispatcher = new WorkDispatcher(agent, questions, lifecycle, copies, directories, chance.of("checkpoints " + self));
         network.watch(server::flowChanged);
     }
 
@@ -101,45 +95,11 @@ public final class VirtualPostgres {
 
     // For the agent
 
-    /** Does a work; its pre-conditions, effects and outcomes are those of production. */
+    /** Performs work with the preconditions, effects and outcomes of production. */
     public void perform(
             ServerWork work, ServerSettings settings, Consumer<Progress> progress, Consumer<WorkResult> done) {
-        if (!machine.isUp()) {
-            return;
-        }
-        switch (work) {
-            case ServerWork.Adopt() -> lifecycle.adopt(done);
-            case ServerWork.Inspect() ->
-                afterReading(() -> done.accept(new WorkResult.Inspected(disk.inspect(server.isRunning()))));
-            case ServerWork.FindEndOfWal() -> findEndOfWal(done);
-            case ServerWork.CheckFit(var leader) ->
-                questions.fit(leader, fit -> {
-                    if (server.receiver.upstream().filter(leader::isAt).isPresent()) {
-                        server.receiver.gate(gate -> gate.after(fit));
-                    }
-                    done.accept(new WorkResult.Fitted(fit));
-                });
-            case ServerWork.OnStorage check -> new WalChecks(agent, questions).perform(check, done);
-            case ServerWork.Initialize() -> lifecycle.initialize(done);
-            case ServerWork.StartPrimary() -> lifecycle.startPrimary(settings, done);
-            case ServerWork.StartStandby(var leader) -> lifecycle.startStandby(leader, settings, done);
-            case ServerWork.StartAlone() -> lifecycle.startAlone(settings, done);
-            case ServerWork.Promote(var patience, var timeline) -> lifecycle.promote(patience, timeline, done);
-            case ServerWork.Stop stop -> GivingWay.begin(agent, stop, done);
-            case ServerWork.Follow(var leader) -> lifecycle.follow(leader, settings, done);
-            case ServerWork.Detach() -> lifecycle.detach(settings, done);
-            case ServerWork.Count(var epoch, var standbys, var first) ->
-                counting.count(SyncRule.waitingFor(epoch, standbys), first, done);
-            case ServerWork.Reconfigure(var fresh) -> lifecycle.reconfigure(fresh, done);
-            case ServerWork.Converge() -> lifecycle.converge(settings, done);
-            case ServerWork.Checkpoint(var endsFile) ->
-                agent.after(endsFile ? busyNanos() : 0, () -> lifecycle.checkpoint(done));
-            case ServerWork.Clone(var source, var leader) ->
-                copies.cloneFrom(directories.hasRolledBackData() ? leader : source, leader, progress, done);
-            case ServerWork.Rewind(var leader) -> copies.rewind(leader, done);
-            case ServerWork.DiscardReplaced() -> copies.discardReplaced(done);
-            case ServerWork.DeleteData() -> copies.deleteData(directories, done);
-            case ServerWork.TakeRestored(var restore) -> directories.takeRestored(restore, done);
+        if (machine.isUp()) {
+            dispatcher.perform(work, settings, progress, done);
         }
     }
 
@@ -148,35 +108,14 @@ public final class VirtualPostgres {
         Handshake.attempt(machine.time, machine.network, machine.place, peers.at(target), patience, done);
     }
 
-    /** Asks a server of the other site what it is. {@code done} is not called if the network or that host is silent. */
+    /** Queries a server of the other site. {@code done} is not called if that host does not answer. */
     public void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) {
         questions.askPeer(target, done);
     }
 
-    /** Mostly nothing: a leader that is about to hand over may have been written to for long, and has all that to write first. */
-    private long busyNanos() {
-        return checkpoints.nextInt(BUSY_IN) == 0 ? checkpoints.nextLong(LONGEST_CHECKPOINT_NANOS) : 0;
-    }
-
-    private void afterReading(Runnable then) {
-        agent.after(machine.draw(machine.calibration.look()), then);
-    }
-
-    private void findEndOfWal(Consumer<WorkResult> done) {
-        var takes = agent.endKnown ? 1 : machine.draw(machine.calibration.walEnd());
-        agent.after(takes, () -> {
-            server.settle();
-            var data = disk.data();
-            agent.endKnown = data != null && !server.isRunning();
-            done.accept(new WorkResult.EndOfWal(Optional.ofNullable(data)
-                    .filter(whole -> !whole.hasLostItsEnd())
-                    .map(whole -> new Lsn(whole.written))));
-        });
-    }
-
     /**
-     * Kills every process, whoever asks: {@link #AGENT} and {@link #WATCH} remember that it was on purpose, others ({@link #DEADMAN},
-     * over SSH) do not tell them. A kill goes on when who ordered it is gone.
+     * Kills all processes. The agent knows that the exit is deliberate only for {@link #AGENT} and {@link #WATCH}. The
+     * kill completes even if its caller dies.
      */
     public void kill(String by, Consumer<Outcome> done) {
         if (!machine.isUp()) {
@@ -193,7 +132,10 @@ public final class VirtualPostgres {
         });
     }
 
-    /** The same over SSH, until none is left but for those that wait for a disk that stands still: they do nothing any more. */
+    /**
+     * Kills all processes over SSH. It does not wait for those that are blocked on a stalled disk, since they can do
+     * nothing more.
+     */
     public void strike(String by, Runnable done) {
         if (machine.isUp()) {
             machine.history.note(new Happening.KillOrdered(self, by));
@@ -201,16 +143,16 @@ public final class VirtualPostgres {
         }
     }
 
-    /** How long a look takes at a server that answers. */
+    /** How long a health check of a responsive server takes. */
     public long drawLookNanos() {
         return Math.min(Sight.PATIENCE_NANOS, machine.draw(machine.calibration.look()));
     }
 
     /**
-     * A look at processes and SQL, answered within a second. What does not answer is UNKNOWN in its parts.
+     * A health check of processes and SQL, answered within a second. What does not respond is reported as UNKNOWN.
      *
      * @param takesNanos how long it takes if the server answers
-     * @param spentNanos how much of that has gone by; when nothing is left the answer may come within the call
+     * @param spentNanos how much of that has passed; if all of it, the result may arrive within the call
      */
     public void look(long takesNanos, long spentNanos, Consumer<PostgresReport> done) {
         if (machine.isUp()) {
@@ -222,9 +164,9 @@ public final class VirtualPostgres {
     }
 
     /**
-     * Commits a canary; silence as long as the server is hung, or its disk.
+     * Commits a heartbeat write. There is no answer while the server or its disk hangs.
      *
-     * @param count by whom it has to count; absent when the canary waits for no standby
+     * @param count the standbys that have to acknowledge it; empty if it waits for none
      */
     public void commit(Optional<Action.Count> count, Consumer<Outcome> done) {
         if (machine.isUp()) {
@@ -232,12 +174,12 @@ public final class VirtualPostgres {
         }
     }
 
-    /** Hears at once when the main process ends, as long as the agent lives. */
+    /** Calls {@code listener} when the postmaster exits, as long as the agent lives. */
     public void onExit(Runnable listener) {
         agent.onExit(listener);
     }
 
-    /** The agent's process is gone: its works end where they are, its listeners hear nothing more. PostgreSQL lives. */
+    /** The agent has exited: its work is interrupted and its listeners are dropped. PostgreSQL keeps running. */
     public void agentEnded() {
         agent.ended();
     }
@@ -251,7 +193,7 @@ public final class VirtualPostgres {
         agent.contents.report();
     }
 
-    /** Somebody other than an agent creates the members' slots on the running server. */
+    /** Creates the members' slots on the running server, as Patroni does. */
     public void createSlots(ServerSettings settings) {
         lifecycle.converge(settings);
     }
@@ -259,9 +201,10 @@ public final class VirtualPostgres {
     // For clients
 
     /**
-     * A write has arrived that adds {@code bytes} of WAL. Silence when the machine is gone; a hung server answers when it goes on.
+     * A write of {@code bytes} of WAL has arrived. A crashed machine does not answer; a hung server answers when it
+     * resumes.
      *
-     * @param write its number, counted up over all clients
+     * @param write its number, unique over all clients
      * @param sentNanos when the client sent it
      */
     public void write(long write, int bytes, long sentNanos, Consumer<WriteAnswer> answer) {
@@ -276,39 +219,39 @@ public final class VirtualPostgres {
             }
             case STARTING, RUNNING, STOPPING -> {
                 if (server.isWritable() && machine.diskIsFull()) {
-                    // WAL goes on in the files that are there.
+                    // WAL can still be written to existing segments.
                     answer.accept(new WriteAnswer.Refused("could not extend file: No space left on device"));
                 } else {
-                    server.take(bytes, true, answer);
+                    server.commits.submit(bytes, true, answer);
                 }
             }
         }
     }
 
     /**
-     * As {@link #write}, of a write that is still on its way to a primary with which nothing is wrong.
+     * The fast path of {@link #write}, for a write that is still in transit to a healthy primary.
      *
-     * @param answer for the answer, should something come between
-     * @return when it will be committed if nothing does; negative when it has to be sent as usual
+     * @param answer receives the answer if the write falls back to the normal path
+     * @return when it will be committed; negative if it has to take the normal path
      */
     public long foresee(long arrivesNanos, int bytes, ForeseenWrite write, Consumer<WriteAnswer> answer) {
         return server.foresight.foresee(arrivesNanos, bytes, write, answer);
     }
 
-    /** It is time for the answer to a write that was foreseen: either it is committed now, or it takes the usual way. */
+    /** The answer to a fast-path write is due: it is either committed now, or falls back to the normal path. */
     public void conclude(ForeseenWrite write) {
         server.foresight.conclude(write);
     }
 
-    /** For which standbys commits wait from now on, whoever has configured that. */
+    /** Sets {@code synchronous_standby_names} without an agent. */
     public void commitRule(SyncRule rule) {
         disk.waitFor(rule);
         server.commits.follow(rule);
     }
 
-    // The truth
+    // The real state, for checkers
 
-    /** Whether it acknowledges writes, or would as soon as its processes get to run. */
+    /** Whether it acknowledges writes, or would once its processes get CPU time. */
     public boolean isWritable() {
         return server.isWritable();
     }
@@ -318,20 +261,20 @@ public final class VirtualPostgres {
         return server.isRunning();
     }
 
-    /** The timeline of the end of its WAL; empty when there is no whole data directory. */
+    /** The timeline of the end of its WAL; empty without an intact data directory. */
     public Optional<Timeline> timeline() {
         server.settle();
         return Optional.ofNullable(disk.data()).map(data -> data.branch.timeline);
     }
 
-    /** The end of what it has flushed; when it does not run, of what it has written. */
+    /** The flush position; for a stopped server, the write position. */
     public Lsn position() {
         server.settle();
         var data = disk.data();
         return data == null ? Lsn.ZERO : new Lsn(server.isRunning() ? data.flushed : data.written);
     }
 
-    /** Whether it has the WAL of a timeline of that number up to there. */
+    /** Whether it has the WAL of a timeline with that ID up to {@code lsn}. */
     public boolean holds(Timeline timeline, Lsn lsn) {
         server.settle();
         var data = disk.data();
@@ -339,8 +282,8 @@ public final class VirtualPostgres {
     }
 
     /**
-     * Whether it has the WAL that {@code writer} wrote on that timeline, up to there. Two servers that were promoted without knowing
-     * of each other have timelines of the same number.
+     * Whether it has the WAL that {@code writer} wrote on that timeline, up to {@code lsn}. Two servers that were
+     * promoted independently can use the same timeline ID.
      */
     public boolean holds(InstanceId writer, Timeline timeline, Lsn lsn) {
         server.settle();
@@ -348,7 +291,7 @@ public final class VirtualPostgres {
         return data != null && data.holds(writer, timeline, lsn.value());
     }
 
-    /** The end of the WAL that no loss of power takes from it; 0 without data. */
+    /** The end of the WAL that survives a power loss; 0 without data. */
     public Lsn flushed() {
         server.settle();
         var data = disk.data();
@@ -385,7 +328,7 @@ public final class VirtualPostgres {
         return disk.data() != null;
     }
 
-    /** From whom it streams. */
+    /** The instance that it streams from. */
     public Optional<InstanceId> upstream() {
         var stream = server.receiver.stream();
         return stream == null ? Optional.empty() : Optional.of(stream.up.machine.self);
@@ -396,12 +339,12 @@ public final class VirtualPostgres {
         return stream != null && stream.up.machine.self.equals(other);
     }
 
-    /** Why its WAL receiver could not stream when it tried last; empty when it could. */
+    /** Why the WAL receiver's last attempt failed; empty if it succeeded. */
     public String obstacle() {
         return server.receiver.obstacle();
     }
 
-    /** Whether what a clone replaced still lies beside it. */
+    /** Whether the data directory that a clone replaced is still there. */
     public boolean hasLeftover() {
         return disk.hasLeftover();
     }
@@ -411,19 +354,19 @@ public final class VirtualPostgres {
         return lifecycle.slots();
     }
 
-    /** The names of those that keep WAL for somebody who does not stream by them. */
+    /** The names of the inactive slots that retain WAL. */
     public List<String> slotsOfTheAbsent() {
         return lifecycle.slotsOfTheAbsent();
     }
 
     // Faults
 
-    /** {@code kill -9} of the main process; the others follow it. */
+    /** {@code kill -9} of the postmaster; the other processes exit with it. */
     public void killPostmaster() {
         server.end("killed by a fault");
     }
 
-    /** The same when it takes so much longer to recover; which a checkpoint would put right. */
+    /** Kills the postmaster, and makes recovery take {@code seconds} longer until the next checkpoint. */
     public void killUnderLoad(double seconds) {
         if (server.isRunning()) {
             server.data().recoveryNanos = (long) (seconds * 1_000_000_000L);
@@ -431,7 +374,7 @@ public final class VirtualPostgres {
         }
     }
 
-    /** SIGSTOP to every process, and SIGCONT. A server that ends meanwhile is not hung any more. */
+    /** SIGSTOP or SIGCONT to every process. A server that exits meanwhile is no longer hung. */
     public void hang(boolean on) {
         server.hang(on);
     }
@@ -453,7 +396,7 @@ public final class VirtualPostgres {
         }
     }
 
-    /** So little that whoever looks calls the disk full; what is written still finds room. */
+    /** Leaves so little free space that the agent reports the disk as full, while writes still succeed. */
     public void leaveLittleRoom(boolean on) {
         machine.leaveLittleRoom(on);
     }
@@ -480,7 +423,7 @@ public final class VirtualPostgres {
         server.commits.delayCheckpointer(on);
     }
 
-    /** Clients and the agent's looks find no free connection; replication has its own. */
+    /** Clients and health checks find no free connection; replication has its own. */
     public void exhaustConnections(boolean on) {
         server.exhaust(on);
     }
@@ -495,16 +438,16 @@ public final class VirtualPostgres {
     /** {@code pg_ctl promote}. */
     public void promoteByHand() {
         if (server.phase() == Server.Phase.RUNNING) {
-            server.promote();
+            server.startup.promote();
         }
     }
 
-    /** Its WAL receiver stays away. */
+    /** Keeps its WAL receiver from connecting. */
     public void breakReplication(boolean on) {
         server.receiver.breakDown(on);
     }
 
-    /** It has written so much since that what came after {@code end} is not there any more, if a checkpoint has gone by. */
+    /** Runs a checkpoint that removes the WAL after {@code end}, as after a bulk load. */
     public void removeWalAfter(Lsn end) {
         server.checkpoint();
         var data = disk.data();
@@ -513,12 +456,12 @@ public final class VirtualPostgres {
         }
     }
 
-    /** The WAL sender that serves it does not get to run. */
+    /** Stops or resumes the upstream's WAL sender for this standby. */
     public void hangSender(boolean on) {
         server.receiver.hangSender(on);
     }
 
-    /** As a standby it flushes what it receives so much later. */
+    /** Delays a standby's flushes of received WAL. */
     public void delayReceivedWal(double seconds) {
         server.receiver.delayFlushes(Math.round(seconds * 1e9));
     }
@@ -532,23 +475,22 @@ public final class VirtualPostgres {
         copies.failRewinds(on);
     }
 
-    /** The machine and all its processes are gone; {@code powerLost}: and what was not synced. */
+    /** The machine crashes. With {@code powerLost}, unsynced WAL is lost too. */
     public void hostCrashed(boolean powerLost) {
         machine.crash();
         server.vanish();
         agent.ended();
-        var data = disk.data();
-        if (powerLost && data != null) {
-            loseUnsynced(data);
+        if (powerLost) {
+            new LyingDisk(server).loseUnsynced();
         }
     }
 
-    /** The disk of its data directory is another, and empty; nothing of it runs. */
+    /** Replaces the data volume with an empty one. The server has to be down. */
     public void loseData() {
         disk.deleteAll();
     }
 
-    /** Where its data directory was lies that of another system, whose WAL may well have come further; nothing of it runs. */
+    /** Mounts the data directory of another system, whose WAL may be further ahead. The server has to be down. */
     public void mountOther() {
         disk.mountOther(Data.ofAnother(machine.random));
     }
@@ -558,12 +500,12 @@ public final class VirtualPostgres {
         new LyingDisk(server).damage();
     }
 
-    /** The end of its flushed WAL is gone, or all of it; nothing of it runs. */
+    /** Loses the end of its flushed WAL, or all of it. The server has to be down. */
     public void loseWal(boolean all) {
         new LyingDisk(server).lose(all);
     }
 
-    /** Takes a snapshot of its files; the result puts them back, while nothing of it runs. */
+    /** Takes a snapshot of its files. The result restores them, and needs the server to be down. */
     public Runnable snapshot() {
         return new LyingDisk(server).snapshot();
     }
@@ -582,27 +524,19 @@ public final class VirtualPostgres {
         };
     }
 
-    /** Its own is back. */
+    /** Undoes {@link #mountOther}. */
     public void mountOwn() {
         disk.mountOwn();
     }
 
-    private void loseUnsynced(Data data) {
-        if (data.written > data.flushed) {
-            machine.history.note(new Happening.WalDiscarded(
-                    self, data.branch.timeline, new Lsn(data.flushed), new Lsn(data.written), false));
-            data.endAt(data.flushed);
-        }
-    }
-
-    /** The machine is there again, with nothing running. */
+    /** The machine is up again, with nothing running. */
     public void hostBooted() {
         machine.boot();
         server.flowChanged();
-        server.peersMeetClosedEnds();
+        server.senders.meetClosedEnds();
     }
 
-    /** The whole machine stands still, and goes on where it was. */
+    /** Pauses or resumes the whole machine. */
     public void stall(boolean on) {
         if (machine.isUp()) {
             machine.stall(on);

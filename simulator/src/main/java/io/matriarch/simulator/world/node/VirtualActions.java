@@ -1,0 +1,229 @@
+package io.matriarch.simulator.world.node;
+
+import io.matriarch.agent.Action;
+import io.matriarch.agent.AgentState;
+import io.matriarch.agent.Input;
+import io.matriarch.agent.LeaseCall;
+import io.matriarch.agent.Pledge;
+import io.matriarch.agent.ServerWork;
+import io.matriarch.agent.WorkResult;
+import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.lease.LeaderLease.LeaseHandle;
+import io.matriarch.lease.LeaderLease.Publication;
+import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.ArchiveReport;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.DriftReport;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.HostProbe;
+import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.world.etcd.VirtualLease;
+import io.matriarch.simulator.world.postgres.VirtualPostgres;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Carries out the actions of one agent process on its simulated host, as {@code AgentProcess} does on a real one. It
+ * records every write deadline that exceeds its {@link Proof}.
+ */
+final class VirtualActions {
+
+    private static final SortedMap<String, String> NO_KEYS = Collections.unmodifiableSortedMap(new TreeMap<>());
+
+    /** What is to be published in etcd next. */
+    private record Due(Optional<LeaseHandle> leader) {}
+
+    private final Host host;
+    private final VirtualAgent agent;
+    private final VirtualLease lease;
+    private final VirtualFenceWatch fence;
+    private Optional<Proof> proof = Optional.empty();
+    /** The write deadline that the watchdog was last given. */
+    private Optional<Long> deadline = Optional.empty();
+    private ServerSettings settings;
+    private Optional<Due> due = Optional.empty();
+    private Optional<Appeal> appeal = Optional.empty();
+    private boolean publishing;
+    private boolean heard = true;
+    private int serving;
+    /** How long the next health check takes. */
+    private long lookNanos;
+
+    VirtualActions(Host host, VirtualAgent agent, VirtualLease lease, VirtualFenceWatch fence, AgentConfig config) {
+        this.host = host;
+        this.agent = agent;
+        this.lease = lease;
+        this.fence = fence;
+        lookNanos = host.postgres().drawLookNanos();
+        settings = ServerSettings.of(config);
+    }
+
+    /** Called once, when the agent has read its state file and asked its watchdog. */
+    void begin(Pledge pledge, Vigil found, long now) {
+        proof = Optional.of(new Proof(
+                found,
+                pledge.lease().isPresent(),
+                pledge.assignment()
+                        .filter(goal -> !(goal instanceof Assignment.Lead))
+                        .isPresent(),
+                now));
+    }
+
+    void beforeStep(Input input, AgentConfig config, long now) {
+        proof.orElseThrow().heard(input, config.lease(), now);
+    }
+
+    void afterStep(Input input) {
+        if (input instanceof Input.Answered || input instanceof Input.Received) {
+            // A reply from etcd or an assignment can prove less than the deadline that the watchdog already has.
+            deadline.ifPresent(this::judge);
+        }
+    }
+
+    /** Whether no work on the server is in progress. */
+    boolean isIdle() {
+        return serving == 0;
+    }
+
+    long lookNanos() {
+        return lookNanos;
+    }
+
+    void perform(Action action, AgentState now, long sinceNanos) {
+        switch (action) {
+            case Action.Kill(var id) ->
+                host.postgres()
+                        .kill(
+                                VirtualPostgres.AGENT,
+                                outcome -> agent.put(new Input.Ended(id, new WorkResult.Plain(outcome))));
+            case Action.MoveDeadline move -> {
+                deadline = move.untilNanos();
+                deadline.ifPresent(this::judge);
+                fence.moveDeadline(deadline);
+                host.deadman().tell(move.vigil());
+            }
+            case Action.FreezeUntil(var until) -> host.deadman().freezeUntil(until);
+            case Action.Serve(var id, var work) -> serve(id, work, now);
+            case Action.Observe(var id) -> look(id, sinceNanos);
+            case Action.Sing(var id, var count) -> {
+                var sent = host.clock().nanos();
+                count.ifPresent(by -> proof.orElseThrow().counts(id, by.epoch()));
+                host.postgres().commit(count, outcome -> agent.put(new Input.Sung(id, sent, outcome)));
+            }
+            case Action.Probe(var id, var address, var port, var patience) ->
+                host.postgres()
+                        .probe(
+                                address,
+                                patience,
+                                result -> agent.put(new Input.Probed(id, Optional.of(new HostProbe(address, result)))));
+            case Action.ProbeMember(var id, var member, var patience) ->
+                VirtualMemberProbe.start(
+                        host, member.address(), patience, result -> agent.put(new Input.MemberProbed(id, result)));
+            case Action.LookAtArchive look ->
+                agent.put(new Input.ArchiveSeen(look.id(), new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
+            case Action.Backup backup ->
+                host.postgres().files().backUp(outcome -> agent.put(new Input.BackedUp(backup.id(), outcome)));
+            case Action.Restore restore ->
+                host.postgres()
+                        .files()
+                        .restore(restore.operation(), outcome -> agent.put(new Input.BackedUp(restore.id(), outcome)));
+            case Action.CancelJob cancel ->
+                host.postgres()
+                        .files()
+                        .cancel(cancel.operation(), cancel.running().isPresent());
+            case Action.Call(var id, var call) -> call(id, call, now.config());
+            case Action.Save(var id, var pledge) ->
+                host.pledges().write(pledge, agent, onDisk -> agent.put(new Input.Saved(id, onDisk)));
+            // The configuration is part of the state here.
+            case Action.KeepConfig _ -> {}
+            case Action.Send(var channel, var message) -> agent.socket().send(channel, message);
+            case Action.HangUp(var channel) -> agent.socket().hangUp(channel);
+            // The simulation has no manual changes.
+            case Action.FindDrift(var channel, var question, var _) ->
+                agent.socket().send(channel, new FromAgent.DriftFound(question, DriftReport.NONE));
+            case Action.Tell(var report) -> tell(report);
+            case Action.Publish(var _, var leader) -> {
+                due = Optional.of(new Due(leader));
+                publish(now.config());
+            }
+            case Action.Exit() -> agent.retire();
+        }
+    }
+
+    private void judge(long deadline) {
+        var accepted = agent.state().orElseThrow().pledge().accepted();
+        var unproven =
+                proof.orElseThrow().exceededBy(deadline, accepted, host.clock().nanos());
+        if (unproven > 0) {
+            host.history().note(new Happening.DeadlineUnproven(host.instance(), Duration.ofNanos(unproven)));
+        }
+    }
+
+    private void look(long id, long sinceNanos) {
+        var takes = lookNanos;
+        lookNanos = host.postgres().drawLookNanos();
+        var spent = host.clock().nanos() - sinceNanos;
+        host.postgres().look(takes, spent, report -> agent.put(new Input.Observed(id, report)));
+    }
+
+    private void serve(long id, ServerWork work, AgentState now) {
+        if (work instanceof ServerWork.Reconfigure(var changed)) {
+            settings = changed;
+        }
+        if (work.givesWrites() && !host.deadman().isGuarding()) {
+            host.history().note(new Happening.WritesUnguarded(host.instance()));
+        }
+        host.history()
+                .note(new Happening.WorkBegun(
+                        host.instance(), work, now.pledge().accepted()));
+        serving++;
+        host.postgres().perform(work, settings, progress -> agent.put(new Input.Progressed(id, progress)), result -> {
+            host.history().note(new Happening.WorkEnded(host.instance(), work, result));
+            serving--;
+            agent.put(new Input.Ended(id, result));
+        });
+    }
+
+    private void call(long id, LeaseCall call, AgentConfig at) {
+        var sent = host.clock().nanos();
+        lease.call(call, at.lease(), answer -> agent.put(new Input.Answered(id, sent, answer)));
+    }
+
+    private void tell(AgentReport report) {
+        if (!report.appeal().equals(appeal)) {
+            appeal = report.appeal();
+            appeal.ifPresent(said -> host.history().note(new Happening.AppealTold(host.instance(), said)));
+        }
+        agent.reportToDecider(report);
+        agent.socket().broadcast(new FromAgent.Reported(report));
+    }
+
+    /**
+     * Publishes one status at a time, always the newest. Its text does not matter to the simulation and is left empty.
+     */
+    private void publish(AgentConfig at) {
+        if (publishing || due.isEmpty()) {
+            return;
+        }
+        var leader = due.get().leader();
+        due = Optional.empty();
+        publishing = true;
+        lease.publish(
+                new Publication(host.instance(), "", at.lease().ttl(), leader, NO_KEYS),
+                taken -> agent.execute(() -> {
+                    publishing = false;
+                    if (taken != heard) {
+                        heard = taken;
+                        agent.put(new Input.Heard(taken));
+                    }
+                    publish(at);
+                }));
+    }
+}
