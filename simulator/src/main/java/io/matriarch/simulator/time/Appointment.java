@@ -1,13 +1,13 @@
 package io.matriarch.simulator.time;
 
-/** Something that is going to happen, and may be put off or brought forward. */
+/** A scheduled event whose time can be changed. */
 public interface Appointment extends Ticket {
 
     /**
-     * Lets it happen at another moment, as if it were asked for only now.
+     * Reschedules it. Among events of the same time it then comes last.
      *
-     * @return false when it has happened already, or was cancelled before
-     * @throws IllegalArgumentException when that moment is in the past
+     * @return false if it has already run or been cancelled
+     * @throws IllegalArgumentException if that time is in the past
      */
     boolean move(long atNanos);
 }

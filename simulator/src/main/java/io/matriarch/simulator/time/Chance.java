@@ -4,13 +4,13 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Where random numbers of a trial come from. Every component draws from a stream of its own, which the seed and the component's
- * name determine: what one draws more or less shifts nothing for the others, so a fault can be taken out of a plan and the rest
- * stays as it was.
+ * The source of a trial's random numbers. Each component has its own stream, derived from the seed and the component's
+ * name. A draw in one component therefore shifts nothing in the others, and a fault can be removed from a plan without
+ * changing the rest.
  */
 public record Chance(long seed) {
 
-    /** The stream of {@code component}; asked for again, it begins again. */
+    /** The stream of {@code component}. Each call starts it from the beginning. */
     public RandomGenerator of(String component) {
         return new SplittableRandom(mix(seed) ^ hash(component));
     }

@@ -1,12 +1,12 @@
 package io.matriarch.simulator.time;
 
-/** Something that is going to happen. */
+/** An event that is scheduled in virtual time. */
 public interface Ticket {
 
     /**
-     * Keeps it from happening.
+     * Cancels it.
      *
-     * @return false when it has happened already, or was cancelled before
+     * @return false if it has already run or been cancelled
      */
     boolean cancel();
 

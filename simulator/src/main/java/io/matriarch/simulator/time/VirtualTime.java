@@ -7,18 +7,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock of a trial and everything that is going to happen in it, in one order: by time, then by when it was asked for. Time
- * passes only in {@link #advance}. For one thread.
+ * The clock of a trial and its queue of events, ordered by time and then by the order of scheduling. Time passes only
+ * in {@link #advance} and {@link #skipTo}. Not thread-safe.
  */
 public final class VirtualTime implements InstantSource {
 
-    /** When every trial begins, for whoever wants a date. */
+    /** The wall-clock time at which every trial begins. */
     public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** What {@link #nextNanos} says when nothing is left to happen. */
+    /** What {@link #nextNanos} returns when no event is left. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** So many entries stand below each other one: a flat heap, for most of what is asked for comes last. */
+    /** The arity of the heap. A flat heap is faster here, because most new events are the latest. */
     private static final int CHILDREN = 4;
 
     private static final int NOWHERE = -1;
@@ -26,12 +26,12 @@ public final class VirtualTime implements InstantSource {
 
     private Entry[] heap = new Entry[256];
 
-    /** Of the entries at the same places: comparing them follows no reference. */
+    /** The times of the entries in {@link #heap}, so that comparisons follow no reference. */
     private long[] moments = new long[256];
 
     private int size;
 
-    /** What happens before all that is in the heap, when that was known as it was asked for: most of it is asked for only just before. */
+    /** An event that was earlier than all others when it was scheduled. Most events are, and so bypass the heap. */
     private @Nullable Entry first;
 
     private long nowNanos;
@@ -47,18 +47,18 @@ public final class VirtualTime implements InstantSource {
         return START.plusNanos(nowNanos);
     }
 
-    /** Lets {@code what} happen so much later; a negative delay counts as none. */
+    /** Schedules {@code what}; a negative delay counts as zero. */
     public Ticket after(Duration delay, Runnable what) {
         return at(nowNanos + Math.max(0, delay.toNanos()), what);
     }
 
-    /** Lets {@code what} happen so many nanoseconds later; a negative delay counts as none. */
+    /** Schedules {@code what}; a negative delay counts as zero. */
     public Ticket afterNanos(long delayNanos, Runnable what) {
         return at(nowNanos + Math.max(0, delayNanos), what);
     }
 
     /**
-     * Lets {@code what} happen at that moment.
+     * Schedules {@code what} for that time.
      *
      * @throws IllegalArgumentException when it is in the past
      */
@@ -69,7 +69,7 @@ public final class VirtualTime implements InstantSource {
         return entry;
     }
 
-    /** When the next thing happens; {@link #NEVER} when nothing is left. */
+    /** The time of the next event; {@link #NEVER} if there is none. */
     public long nextNanos() {
         if (first != null) {
             return first.atNanos;
@@ -78,7 +78,7 @@ public final class VirtualTime implements InstantSource {
     }
 
     /**
-     * Moves the clock to the next thing that happens, and lets it happen.
+     * Moves the clock to the next event and runs it.
      *
      * @return false when nothing is left
      */
@@ -94,9 +94,9 @@ public final class VirtualTime implements InstantSource {
     }
 
     /**
-     * Moves the clock on to {@code atNanos} without anything happening.
+     * Moves the clock to {@code atNanos} without running an event.
      *
-     * @throws IllegalArgumentException when something would have been passed over, or that is in the past
+     * @throws IllegalArgumentException if an event would be skipped, or that time is in the past
      */
     public void skipTo(long atNanos) {
         if (atNanos < nowNanos || nextNanos() < atNanos) {
@@ -105,7 +105,7 @@ public final class VirtualTime implements InstantSource {
         nowNanos = atNanos;
     }
 
-    /** Back to the beginning, with nothing to happen. */
+    /** Sets the clock to 0 and drops all events. */
     public void reset() {
         if (first != null) {
             first.place = NOWHERE;
@@ -161,7 +161,7 @@ public final class VirtualTime implements InstantSource {
         }
     }
 
-    /** Finds its place for an entry, beginning with a free one. */
+    /** Puts an entry into its place in the heap, starting at a free one. */
     private void settle(int place, Entry entry) {
         if (place > 0 && !isBefore((place - 1) / CHILDREN, entry)) {
             rise(place, entry);

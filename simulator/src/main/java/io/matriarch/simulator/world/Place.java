@@ -5,11 +5,11 @@ import io.matriarch.protocol.id.InstanceId;
 /**
  * A host on the network.
  *
- * @param name unique; an instance's own name for its node
+ * @param name unique; for a database host, the name of its instance
  */
 public record Place(String name) implements Comparable<Place> {
 
-    /** Where all clients are. */
+    /** The host of the remote clients. */
     public static final Place CLIENTS = new Place("clients");
 
     /** The host of an instance. */
@@ -27,7 +27,7 @@ public record Place(String name) implements Comparable<Place> {
         return new Place("orchestrator-" + number);
     }
 
-    /** Asked for with every message, and a record's own way of comparing is a long one. */
+    /** Written by hand, because it runs for every message and the generated method is slow. */
     @Override
     public boolean equals(Object other) {
         return this == other || (other instanceof Place(var otherName) && name.equals(otherName));

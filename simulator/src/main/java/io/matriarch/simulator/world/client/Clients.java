@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writers with unique ids that write through all that happens, each at the rate of the {@link Workload}. They connect as
- * libpq does with several hosts and {@code target_session_attrs=read-write}: a client keeps the connection to the server that took
- * its last write; when that breaks, or a write gets no answer for a second, it tries the members in turn until one takes a write.
- * No load balancer stands between, so no check interval of one is part of what clients see.
+ * Clients that write unique IDs throughout a trial, at the rate of the {@link Workload}. They connect as libpq does
+ * with several hosts and {@code target_session_attrs=read-write}: a client keeps its connection until that breaks or a
+ * write times out after a second, and then tries the members in turn. There is no load balancer, so no health-check
+ * interval adds to an outage.
  *
- * <p>One of them does not trust its connection: now and then it begins anew at a member chosen by chance, as a client without a
- * pool does. So two servers that accept writes at the same time are soon both found.
+ * <p>The second client regularly reconnects to a random member, as a client without a pool does. Two servers that
+ * accept writes at the same time are therefore soon both found.
  *
- * <p>A third, local client stands for an application or a batch job on the primary's host. It tries the members like the others, but
- * always from the member's own host, so it stays with a primary that is cut off for as long as that acknowledges.
+ * <p>A third, local client stands for an application on the primary's host. It always connects from the member's own
+ * host, so it stays with an isolated primary for as long as that acknowledges writes.
  *
- * <p>Of a write that was refused a client knows that it failed; of one whose connection broke, or whose answer did not come in
- * time, it knows nothing. Every try is a write of its own.
+ * <p>A refused write has failed. The outcome of a write that timed out or lost its connection is unknown. Every retry
+ * is a new write.
  */
 public final class Clients {
 
@@ -57,7 +57,6 @@ public final class Clients {
         }
     }
 
-    /** Begins to write. */
     public void start() {
         running = true;
         for (var writer : writers) {
@@ -65,7 +64,7 @@ public final class Clients {
         }
     }
 
-    /** Writes no more; what is under way is not waited for. */
+    /** Stops writing, without waiting for writes in flight. */
     public void stop() {
         running = false;
     }
@@ -94,7 +93,7 @@ public final class Clients {
         return ++writes;
     }
 
-    /** A write has got through to {@code instance}. */
+    /** {@code instance} has acknowledged a write. */
     void reached(InstanceId instance) {
         if (routed.isEmpty() || !routed.get().equals(instance)) {
             routed = Optional.of(instance);
@@ -102,7 +101,7 @@ public final class Clients {
         }
     }
 
-    /** A client has given up its connection to {@code instance}. */
+    /** A client has closed its connection to {@code instance}. */
     void lost(InstanceId instance) {
         if (routed.isPresent() && routed.get().equals(instance)) {
             routed = Optional.empty();

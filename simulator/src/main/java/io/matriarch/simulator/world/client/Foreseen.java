@@ -7,7 +7,7 @@ import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.client.Writer.Inbox;
 import org.jspecify.annotations.Nullable;
 
-/** A write to a server with which nothing is wrong: one thing in the queue, the arrival of the answer. */
+/** A write to a healthy server. It needs only one scheduled event, the arrival of the answer. */
 final class Foreseen implements Server.Prospect {
 
     private final Inbox inbox;
@@ -28,7 +28,7 @@ final class Foreseen implements Server.Prospect {
         backNanos = back.drawNanos();
     }
 
-    /** Returns false when it has to be sent as usual. */
+    /** Returns false if the write has to take the normal path. */
     static boolean send(Inbox inbox, int bytes, long arrivesNanos, Network.Way there, Network.Way back) {
         if (!there.isClear() || !back.isClear()) {
             return false;

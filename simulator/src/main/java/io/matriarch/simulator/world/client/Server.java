@@ -10,44 +10,42 @@ public interface Server {
 
     InstanceId instance();
 
-    /** Where it runs. */
     Place place();
 
     /**
-     * A write has arrived. At most one answer is given, at the moment the server sends it; none when it hangs or is gone.
+     * A write has arrived. The server answers at most once, and not at all if it hangs or is down.
      *
-     * @param bytes of WAL that it makes
+     * @param bytes of WAL that it generates
      * @param sentNanos when the client sent it
      */
     void write(long write, int bytes, long sentNanos, Answers answers);
 
     /**
-     * As {@link #write}, of a write that is still on its way to a server with which nothing is wrong: what becomes of it is known then, but
-     * for the unforeseen.
+     * The fast path of {@link #write}, for a write that is still in transit to a healthy server.
      *
-     * @return when it will be committed; negative when it has to be sent as usual, and nothing has been done
+     * @return when it will be committed; negative if it has to take the normal path, and nothing has been done
      */
     default long foresee(long arrivesNanos, int bytes, Prospect prospect) {
         return -1;
     }
 
-    /** It is time for the answer: either it is committed now, or spoiled. */
+    /** The answer to a fast-path write is due: it is either committed now, or falls back to the normal path. */
     default void conclude(Prospect prospect) {}
 
-    /** A write that goes its way without anybody's doing. */
+    /** Receives the outcome of a fast-path write. */
     interface Prospect {
 
-        /** It was committed, at a moment that may have passed; its WAL ends at {@code end}. */
+        /** It was committed, possibly at an earlier time; its WAL ends at {@code end}. */
         void committed(long atNanos, Timeline timeline, Lsn end);
 
-        /** Something came between: it is as every write from now on. {@code arrived}: the server has it already. */
+        /** It takes the normal path from here. {@code arrived}: the server already has it. */
         void spoiled(boolean arrived);
 
-        /** For the answer, if it has arrived when something comes between. */
+        /** Receives the answer after a fallback. */
         Answers answers();
     }
 
-    /** What a server says to a write. */
+    /** A server's answer to a write. */
     interface Answers {
 
         /** Committed; its WAL ends at {@code end}. */
@@ -56,7 +54,7 @@ public interface Server {
         /** Not committed: it is a standby, starting, full, or nothing listens. */
         void refused(String why);
 
-        /** The connection broke while it was under way: committed or not. */
+        /** The connection broke, and the outcome is unknown. */
         void broken(String why);
     }
 }

@@ -9,17 +9,17 @@ import io.matriarch.simulator.world.Place;
 import java.util.random.RandomGenerator;
 
 /**
- * One client, with one write under way at a time. Sending is no event of its own: the moment of the next write is settled when the
- * last one ends; and where nothing is wrong nor is its arrival at the server ({@link Foreseen}). One timer, moved on only when it goes
- * off, watches over all time-outs.
+ * One client, with one write in flight at a time. To keep the event queue short, the next write's send time is fixed
+ * when the previous write ends, a healthy server takes the fast path ({@link Foreseen}), and one timer serves all
+ * timeouts.
  */
 final class Writer {
 
-    /** Whether a client gives up a connection that works. */
+    /** Whether a client closes a working connection. */
     enum Temper {
         /** Never. */
         FAITHFUL,
-        /** Every few writes, to begin anew at any member. */
+        /** Every few writes, to reconnect to a random member. */
         RESTLESS,
         /** Never; and it runs on the host of the server it writes to, so no partition separates the two. */
         LOCAL
@@ -29,17 +29,16 @@ final class Writer {
 
     private static final long RETRY_NANOS = 10 * MILLI;
 
-    /** Of whoever has had no success for {@link #PERSISTENT_NANOS}: thousands of refusals tell no more than some hundred do. */
+    /**
+     * The retry delay after {@link #PERSISTENT_NANOS} without a success. More refusals would only slow the trial down.
+     */
     private static final long LATE_RETRY_NANOS = 40 * MILLI;
 
     private static final long PERSISTENT_NANOS = 1_000 * MILLI;
 
     private static final long TIMEOUT_NANOS = 1_000 * MILLI;
 
-    /**
-     * A member whose answer did not come is not tried again, while others can be, for as long as it was waited for: since it last
-     * answered, and no longer than this.
-     */
+    /** After a timeout a member is avoided for the sum of its timeouts since its last answer, up to this limit. */
     private static final long MOST_AVOID_NANOS = 3_000 * MILLI;
 
     private static final int RESTLESS_AFTER = 5;
@@ -57,7 +56,7 @@ final class Writer {
     private int sinceRestless;
     private long lastSuccessNanos;
 
-    /** The number of the write under way; 0 when there is none. */
+    /** The number of the write in flight; 0 if there is none. */
     private long write;
 
     private long sentNanos;
@@ -73,7 +72,7 @@ final class Writer {
         this.silences = new int[avoidUntilNanos.length];
     }
 
-    /** Where it is while it writes to {@code server}. */
+    /** The client's host while it writes to {@code server}. */
     private Place place(Server server) {
         return temper == Temper.LOCAL ? server.place() : Place.CLIENTS;
     }
@@ -92,7 +91,7 @@ final class Writer {
         var sent = sentNanos;
         var bytes = pace.drawBytes(random);
         var server = clients.servers().get(target);
-        // A new connection takes two ways there and back before anything can be sent on it.
+        // A new connection needs a round trip before the write can be sent.
         var ways = connected ? 1 : 3;
         var way = network.way(place(server), server.place());
         var arrives = sent + way.drawNanos() * ways;
@@ -122,7 +121,7 @@ final class Writer {
             carry(() -> writer.onCommitted(this, timeline, end));
         }
 
-        /** It has reached the client that it is committed. */
+        /** The commit's acknowledgement has reached the client. */
         void arrived(Timeline timeline, Lsn end) {
             if (isWaitedFor()) {
                 writer.onCommitted(this, timeline, end);
@@ -140,8 +139,7 @@ final class Writer {
         }
 
         private void carry(Runnable arrival) {
-            // One write a connection at a time: there is no order to keep, least of all with a connection that was
-            // given up.
+            // A connection carries one write at a time, so no order has to be kept.
             writer.network.send(server.place(), writer.place(server), () -> {
                 if (isWaitedFor()) {
                     arrival.run();
@@ -149,7 +147,7 @@ final class Writer {
             });
         }
 
-        /** Whoever has given up waiting has closed the connection. */
+        /** False after a timeout, when the client has closed the connection. */
         private boolean isWaitedFor() {
             return writer.write == write && writer.clients.isRunning();
         }
@@ -171,7 +169,7 @@ final class Writer {
             target = random.nextInt(avoidUntilNanos.length) - 1;
             moveOn();
         }
-        // By the clock and not by the answer: a slow server gets no fewer writes, as long as it keeps up.
+        // Paced from the send time, so that a slow server gets the same rate as long as it keeps up.
         var every = pace.everyNanos();
         var due = sentNanos + every - every / 5 + random.nextLong(2 * every / 5);
         sendIn(Math.max(0, due - time.nowNanos()));
@@ -197,7 +195,7 @@ final class Writer {
         sendIn(pause + random.nextLong(RETRY_NANOS));
     }
 
-    /** To the next member that is not avoided; to the next at all when everyone is. */
+    /** Picks the next member that is not avoided, or simply the next if all are. */
     private void moveOn() {
         var all = avoidUntilNanos.length;
         for (var step = 1; step <= all; step++) {
@@ -210,7 +208,7 @@ final class Writer {
         target = (target + 1) % all;
     }
 
-    /** Goes off at the time-out of some write; by then it has mostly been answered, and the present one's is later. */
+    /** Runs at the timeout of some write. Usually that has been answered, and the timer is set for the current one. */
     private void watch() {
         if (!clients.isRunning()) {
             return;

@@ -12,17 +12,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process's way to etcd, as production's channels are: the member that answered last is asked first, each for a fair part of
- * what is left of the patience. A request may thus be carried out more than once, and long after its caller has given up.
+ * One process's connection to etcd. As in production, the member that answered last is tried first, and each gets an
+ * equal share of the remaining timeout. A request can therefore be executed more than once, and long after its caller
+ * has timed out.
  */
 final class EtcdClient {
 
-    /** A request that the network swallowed is sent again by TCP after that time, then after twice as long. */
+    /** TCP's first retransmission delay, which then doubles. */
     private static final long RETRANSMISSION_NANOS = 200_000_000L;
 
     private static final int MOST_RETRANSMISSIONS = 6;
 
-    /** Of requests that could come late, how many do: one in so many. More would teach nothing new, and cost. */
+    /** One in this many lost requests is retransmitted and arrives late. More would only slow trials down. */
     private static final int LATE_ONE_IN = 4;
 
     private static final Place[] MEMBERS = {Place.ofEtcd(1), Place.ofEtcd(2), Place.ofEtcd(3)};
@@ -52,14 +53,14 @@ final class EtcdClient {
     /**
      * Asks one member after the other.
      *
-     * @param endNanos when the patience ends
-     * @param writes whether it does something that matters when it is carried out late
+     * @param endNanos when the call times out
+     * @param writes whether a late execution of the request has an effect
      */
     <A> void ask(long endNanos, boolean writes, Supplier<EtcdReply<A>> request, Consumer<EtcdReply<A>> then) {
         new Call<>(endNanos, writes, request, then).next();
     }
 
-    /** Carries out the steps of a protocol until {@code end}. */
+    /** Runs the steps of a protocol, with a deadline of {@code end}. */
     <R> void run(LeaseStep<R> step, long end, Consumer<R> done) {
         switch (step) {
             case LeaseStep.Done<R>(var result) -> done.accept(result);
@@ -83,13 +84,13 @@ final class EtcdClient {
                 || transaction.then().getFirst() instanceof EtcdTransaction.Operation.Write;
     }
 
-    /** The process is dead: it hears nothing more and asks nothing more. What it has sent is on its way. */
+    /** The process has died. Requests that it has already sent still arrive. */
     void forget() {
         gone = true;
         postponed.clear();
     }
 
-    /** The process stands still, or goes on with what came meanwhile. */
+    /** Suspends the process, or resumes it with the replies that have arrived meanwhile. */
     void freeze(boolean on) {
         frozen = on;
         while (!frozen && !postponed.isEmpty()) {
@@ -97,7 +98,7 @@ final class EtcdClient {
         }
     }
 
-    /** Does something in the process, now or when it goes on. */
+    /** Runs a step in the process, now or when it resumes. */
     private void inProcess(Runnable what) {
         if (gone) {
             return;
@@ -138,7 +139,7 @@ final class EtcdClient {
         }
     }
 
-    /** One member asked once. Usually two things in the queue: the member receives and carries out, the answer arrives. */
+    /** One request to one member. It usually takes two events: the execution, and the arrival of the reply. */
     private final class Attempt<A> implements VirtualEtcd.Taken {
 
         private final Call<A> call;
@@ -167,7 +168,7 @@ final class EtcdClient {
 
         private void travel(long nanos) {
             if (there[member].passes()) {
-                // What is on its way for too long is given up before it arrives, and carried out all the same.
+                // A slow request times out before it arrives, and is still executed.
                 if (etcd.time.nowNanos() + nanos + workNanos >= limitNanos) {
                     waitUntilLimit();
                 }

@@ -8,12 +8,12 @@ import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Leases as etcd's leader keeps them: an expired one is noticed within half a second, and only while etcd works; a new leader
- * gives every lease its full time to live again, and the time of an election on top (etcd's {@code lessor.Promote}).
+ * Leases as etcd's leader keeps them. An expiry is noticed within half a second, and only while etcd is available. A
+ * new leader resets every lease to its full TTL plus an election timeout (etcd's {@code lessor.Promote}).
  */
 final class Leases {
 
-    /** etcd grants none shorter: one and a half of its election timeouts, in whole seconds. */
+    /** etcd's minimum TTL: one and a half election timeouts, rounded up to seconds. */
     private static final long SHORTEST_SECONDS = 2;
 
     private static final long ELECTION_NANOS = 1_000_000_000L;
@@ -27,8 +27,8 @@ final class Leases {
     private long lastId = 0x694d_0000_0000L;
 
     /**
-     * @param works whether etcd can end leases
-     * @param onExpiry hears the id of a lease that has run out and is gone
+     * @param works whether etcd is available, and so can expire leases
+     * @param onExpiry receives the ID of an expired lease
      */
     Leases(VirtualTime time, RandomGenerator random, BooleanSupplier works, LongConsumer onExpiry) {
         this.time = time;
@@ -51,7 +51,7 @@ final class Leases {
         }
     }
 
-    /** Returns the new one's id. */
+    /** Returns the lease's ID. */
     long grant(long seconds) {
         var id = ++lastId;
         var lease = new Lease(Math.max(SHORTEST_SECONDS, seconds));
@@ -61,7 +61,7 @@ final class Leases {
         return id;
     }
 
-    /** Returns for how many seconds it runs from now; 0 when it has run out, or never was. */
+    /** Returns the renewed TTL in seconds; 0 for an expired or unknown lease. */
     long keepAlive(long id) {
         var lease = leases.get(id);
         if (lease == null || time.nowNanos() >= lease.endsNanos) {
@@ -71,7 +71,7 @@ final class Leases {
         return lease.seconds;
     }
 
-    /** Returns false when there is none of that id. */
+    /** Returns false for an unknown lease. */
     boolean revoke(long id) {
         return leases.remove(id) != null;
     }
@@ -98,7 +98,7 @@ final class Leases {
         }
     }
 
-    /** etcd works again: leases are looked at that could not be. */
+    /** etcd is available again: schedules the expiry checks that were skipped. */
     void resume() {
         for (var lease : leases.entrySet()) {
             if (!lease.getValue().looked) {
@@ -112,7 +112,7 @@ final class Leases {
         time.at(Math.max(time.nowNanos(), lease.endsNanos) + random.nextLong(LOOK_NANOS), () -> look(id, lease));
     }
 
-    // Keepalives move the end; that is found out only here, which spares them a place in the queue.
+    // Checks again if a keepalive has moved the expiry, so keepalives need no event of their own.
     private void look(long id, Lease lease) {
         if (leases.get(id) != lease) {
             return;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The keys: every transaction is carried out at once and as a whole. Notes what becomes of one cluster's leader and epoch key. */
+/** etcd's keys, with atomic transactions. Changes to the keys of one cluster are recorded in the history. */
 final class Store {
 
     private final History history;
@@ -33,17 +33,17 @@ final class Store {
     private @Nullable LeaderKeys cluster;
     private @Nullable EpochRecord earlier;
 
-    /** The leader key as it was last taken: its lease goes on, whatever people do to the key. */
+    /** The leader key as it was last acquired. Its lease runs on even if an operator changes the key. */
     private @Nullable Stored taken;
 
-    /** Of an empty etcd it is 1. */
+    /** An empty etcd has revision 1. */
     private long revision = 1;
 
     private long patroniLease;
 
     /**
-     * @param onChange hears when the cluster's leader or epoch key has changed
-     * @param onKey hears of each key that has changed
+     * @param onChange called when the cluster's leader or epoch key changes
+     * @param onKey called for each key that changes
      */
     Store(History history, Runnable onChange, Consumer<String> onKey) {
         this.onKey = onKey;
@@ -51,12 +51,12 @@ final class Store {
         this.onChange = onChange;
     }
 
-    /** What the first cluster that is named finds of another that had its name. */
+    /** Sets the epoch that an earlier cluster of the same name has left behind. */
     void remember(EpochRecord last) {
         earlier = last;
     }
 
-    /** Whose keys are noted from now on; the first cluster that is named stays. */
+    /** Sets the cluster whose keys are recorded. Only the first call counts. */
     void attend(LeaderKeys keysOfCluster) {
         if (cluster == null) {
             cluster = keysOfCluster;
@@ -102,7 +102,10 @@ final class Store {
         return new EtcdReply.Answer<>(new EtcdTransaction.Answer(succeeded, read, revision));
     }
 
-    /** Who writes one of the cluster's keys goes by all three: none may have changed since it looked, however seldom that happens. */
+    /**
+     * Records a transaction that writes the leader, epoch or standbys key without comparing all three, even if no
+     * conflicting write occurs.
+     */
     private void noteOverlooked(List<Condition> conditions, List<Operation> operations) {
         if (cluster == null) {
             return;
@@ -118,7 +121,7 @@ final class Store {
         }
     }
 
-    /** Whether the conditions would hold although somebody else had written {@code changed} just now. */
+    /** Whether the conditions would still hold after another client's write to {@code changed}. */
     private boolean wouldHold(List<Condition> conditions, String changed) {
         var before = keys.put(changed, new Stored("somebody else", revision + 1, 0));
         var holds = holds(conditions);
@@ -149,7 +152,7 @@ final class Store {
         return true;
     }
 
-    /** Deletes what is bound to a lease that is over. */
+    /** Deletes the keys of a lease that has ended. */
     void release(long leaseId, String why) {
         if (remove((_, stored) -> stored.leaseId() == leaseId)) {
             revision++;
@@ -187,14 +190,14 @@ final class Store {
         onChange.run();
     }
 
-    /** By which that member of Patroni holds the leader key. */
+    /** The lease with which that Patroni member holds the leader key. */
     Optional<Long> patroniLease(String member) {
         return attended(cluster == null ? null : cluster.leader())
                 .filter(key -> key.leaseId() == patroniLease && key.value().equals(member))
                 .map(Stored::leaseId);
     }
 
-    // What people do by hand
+    // Manual changes
 
     void deleteLeader() {
         if (cluster != null) {
@@ -276,7 +279,7 @@ final class Store {
         }
     }
 
-    /** Who holds the attended cluster's leader key. */
+    /** The holder of the observed cluster's leader key. */
     Optional<String> holder() {
         return attended(cluster == null ? null : cluster.leader()).map(Stored::value);
     }
@@ -286,7 +289,7 @@ final class Store {
                 .map(Stored::value);
     }
 
-    /** The attended cluster's epoch; none when nobody took one yet. */
+    /** The observed cluster's epoch; none before the first acquisition. */
     Epoch recorded() {
         return attended(cluster == null ? null : cluster.epoch())
                 .flatMap(stored -> EpochRecord.parse(stored.value()))

@@ -36,13 +36,13 @@ public final class VirtualCaller implements EtcdCaller {
         return watch;
     }
 
-    /** The process is dead: it sends nothing more, and hears nothing. */
+    /** The process has died, and sends and receives nothing more. */
     public void forget() {
         client.forget();
         List.copyOf(watches).forEach(KeyWatch::close);
     }
 
-    /** The process stands still in the middle of its calls, or goes on with them. */
+    /** Suspends or resumes the process and its calls. */
     public void freeze(boolean on) {
         client.freeze(on);
     }

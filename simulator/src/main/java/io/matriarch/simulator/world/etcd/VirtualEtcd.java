@@ -24,15 +24,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An etcd of three members on {@link Place#ofEtcd}, with a linearizable store. The members always reach each other; a caller
- * reaches etcd if it reaches any of them. While etcd stands still or has no leader it takes calls and answers none; when it works
- * again it may still carry out those whose callers have long given up.
+ * An etcd of three members on {@link Place#ofEtcd}, with a linearizable store. The members always reach each other; a
+ * caller reaches etcd if it reaches any of them. While etcd is frozen or has no leader it accepts calls without
+ * answering. Afterwards it may still execute calls that timed out long ago.
  */
 public final class VirtualEtcd {
 
     static final int MEMBERS = 3;
 
-    /** Calls beyond that are lost while etcd does not work. */
+    /** How many calls are queued while etcd is unavailable; further ones are lost. */
     private static final int MOST_TAKEN = 256;
 
     private static final long LATE_NANOS = 20_000_000L;
@@ -68,12 +68,12 @@ public final class VirtualEtcd {
         this.leases = new Leases(time, random, this::works, id -> store.release(id, "expired"));
     }
 
-    /** A call that a member has taken. */
+    /** A call that a member has received. */
     interface Taken {
-        /** Whether its caller has given up. */
+        /** Whether it has timed out at its caller. */
         boolean isAbandoned();
 
-        /** Does what is asked, and answers if somebody still waits. */
+        /** Executes it, and answers if the caller still waits. */
         void carryOut();
     }
 
@@ -81,14 +81,14 @@ public final class VirtualEtcd {
     interface Stream {
         void changed();
 
-        /** It falls silent, and nobody is told. */
+        /** Stops delivering changes, without an error. */
         void fallSilent();
 
-        /** It is cancelled: etcd cannot deliver what has been compacted away. */
+        /** Cancels it, as etcd does after a compaction. */
         void cancel();
     }
 
-    /** There was a cluster of the same name before the trial: this is its last epoch. */
+    /** Sets the last epoch of an earlier cluster of the same name. */
     public void remember(EpochRecord last) {
         store.remember(last);
     }
@@ -135,7 +135,7 @@ public final class VirtualEtcd {
 
     // Faults
 
-    /** It stands still, as if all members had been stopped, or goes on: with the leader it had, or with another. */
+    /** Stops or resumes all members. They resume with the same leader or with an election. */
     public void freeze(boolean on) {
         if (frozen == on) {
             return;
@@ -150,7 +150,7 @@ public final class VirtualEtcd {
         }
     }
 
-    /** Two members are gone, or back. Without quorum no lease runs out; afterwards all begin anew. */
+    /** Takes two members down, or brings them back. No lease expires without a quorum, and all are reset afterwards. */
     public void loseQuorum(boolean on) {
         if (withoutQuorum == on) {
             return;
@@ -162,7 +162,7 @@ public final class VirtualEtcd {
         }
     }
 
-    /** It changes its leader, by transfer or by election; for that time it does not work. Every lease begins anew. */
+    /** Changes etcd's leader by transfer or election. etcd is unavailable meanwhile, and every lease is reset. */
     public void changeLeader() {
         if (!works()) {
             electionDue = true;
@@ -174,7 +174,7 @@ public final class VirtualEtcd {
     }
 
     /**
-     * Calls are carried out and not answered.
+     * Makes etcd execute calls without answering them.
      *
      * @param probability for each call, 0 to 1; half of them are answered when another member is asked again
      */
@@ -182,7 +182,7 @@ public final class VirtualEtcd {
         ambiguity = probability;
     }
 
-    /** Every stream falls silent or, more rarely, is cancelled; what happens from now on is in none of them. */
+    /** Every watch falls silent or, less often, is cancelled. */
     public void loseWatches() {
         List.copyOf(keyWatches).forEach(VirtualCaller.KeyWatch::fallSilent);
         for (var stream : List.copyOf(streams)) {
@@ -194,22 +194,22 @@ public final class VirtualEtcd {
         }
     }
 
-    /** Somebody deletes the cluster's leader key by hand. */
+    /** An operator deletes the cluster's leader key. */
     public void deleteLeaderKey() {
         store.deleteLeader();
     }
 
-    /** Somebody writes the name of an instance into the cluster's leader key. */
+    /** An operator writes the name of an instance into the cluster's leader key. */
     public void overwriteLeaderKey(InstanceId other) {
         store.overwriteLeader(other.value());
     }
 
-    /** Somebody deletes what was written there by hand, if nobody has taken the key since. */
+    /** An operator deletes the overwritten leader key, unless an agent has acquired it since. */
     public void clearLeaderKey() {
         store.clearLeader();
     }
 
-    /** Somebody deletes all keys of the cluster. */
+    /** An operator deletes all keys of the cluster. */
     public void deleteKeys() {
         store.deleteAll();
     }
@@ -224,35 +224,35 @@ public final class VirtualEtcd {
         };
     }
 
-    // The truth
+    // The real state, for checkers
 
-    /** Whose the leader key is. */
+    /** The holder of the leader key. */
     public Optional<String> holder() {
         return store.holder();
     }
 
-    /** Whose the decider key is. */
+    /** The holder of the decider key. */
     public Optional<String> decider() {
         return store.decider();
     }
 
-    /** The last epoch that was taken. */
+    /** The last epoch that was acquired. */
     public Epoch recorded() {
         return store.recorded();
     }
 
-    /** Whether the lease exists; one that has run out goes on existing until etcd notices. */
+    /** Whether the lease exists. An expired one does until etcd notices. */
     public boolean leaseRuns(long leaseId) {
         return leases.exists(leaseId);
     }
 
-    // For the ways to it
+    // For the simulated clients of etcd
 
     void attend(LeaderKeys keys) {
         store.attend(keys);
     }
 
-    /** How often a call that begins now shall be left without its answer: by no member, by the first, by all. */
+    /** How many members leave a new call unanswered: none, the first, or all. */
     int drawUnanswered() {
         if (ambiguity <= 0 || random.nextDouble() >= ambiguity) {
             return 0;

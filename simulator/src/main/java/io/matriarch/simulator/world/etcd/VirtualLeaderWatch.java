@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One orchestrator's view of leader keys, as production's: what is told comes from reads, streams only say when to read. */
+/**
+ * One orchestrator's view of leader keys. As in production, all results come from reads, and watches only trigger a
+ * read.
+ */
 final class VirtualLeaderWatch implements LeaderWatch {
 
     private final VirtualEtcd etcd;

@@ -27,7 +27,7 @@ public final class VirtualLease {
         this.protocol = new LeaseProtocol(namespace, self);
     }
 
-    /** Makes the call; {@code done} hears of it later, within the patience that production has. */
+    /** Makes the call. {@code done} is called later, within the production timeout. */
     public void call(LeaseCall call, LeaseTimings timings, Consumer<LeaseAnswer> done) {
         var end = etcd.time.nowNanos() + LeaseCaller.patience(call, timings).toNanos();
         switch (call) {
@@ -57,7 +57,10 @@ public final class VirtualLease {
         }
     }
 
-    /** Publishes; {@code done} hears whether etcd took it: false at once while another publication is on its way. */
+    /**
+     * Publishes the agent's status. {@code done} receives whether etcd stored it, and false at once if another
+     * publication is in flight.
+     */
     public void publish(Publication publication, Consumer<Boolean> done) {
         if (publishing) {
             done.accept(false);
@@ -70,12 +73,12 @@ public final class VirtualLease {
         });
     }
 
-    /** The agent is dead: no answer comes any more, and what was not sent yet is not sent. */
+    /** The agent has died: it sends nothing more, and receives no answer. */
     public void forget() {
         client.forget();
     }
 
-    /** The agent's process stands still in the middle of its calls, or goes on with them. */
+    /** Suspends or resumes the agent's process and its calls. */
     public void freeze(boolean on) {
         client.freeze(on);
     }

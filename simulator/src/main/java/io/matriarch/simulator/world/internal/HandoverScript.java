@@ -36,7 +36,7 @@ final class HandoverScript implements HandoverHosts {
         this.nodes = nodes;
     }
 
-    /** How long the calls since the last time would have taken. */
+    /** How long the calls since the previous call of this method would have taken. */
     Duration takeElapsed() {
         var taken = elapsed;
         elapsed = Duration.ZERO;

@@ -34,7 +34,7 @@ public final class IssuedConfigs {
         this.time = time;
     }
 
-    /** The result returns the journal's records to what they are now. */
+    /** Returns the action that restores the journal's present records. */
     public Runnable backUp() {
         var copy = new TreeMap<>(inJournal);
         return () -> {
@@ -87,7 +87,7 @@ public final class IssuedConfigs {
                     .isPresent();
         }
 
-        /** What the host is to have: its own configuration while that is newer, otherwise {@code declared}. */
+        /** The configuration for the host: its own while that is newer, otherwise {@code declared}. */
         public AgentConfig configuration(NodeProfile profile, AgentConfig declared, boolean removed) {
             var id = profile.instance();
             var own = newerOnHost.get(id);

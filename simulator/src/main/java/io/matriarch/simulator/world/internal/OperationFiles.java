@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** What upgrades, backups and restores do to one host's data directory, and keep beside it. */
 public interface OperationFiles {
-    /** Renames what the step renames before it takes its time; the result completes it. {@code source} has sent the primary's new files. */
+    /** Begins a step with its renames; the result completes it. {@code source} has sent the primary's new files. */
     Supplier<StepResult> begin(UpgradeMessage.Order order, Optional<NodeAddress> source);
 
     /** Whether it can send the files that pg_upgrade has made. */
@@ -33,7 +33,7 @@ public interface OperationFiles {
 
     boolean stepsFail();
 
-    /** Empty without a whole data directory. */
+    /** Empty without an intact data directory. */
     Optional<DataDirectory.Present> directory();
 
     /** Whether a rollback has set upgraded data aside. */

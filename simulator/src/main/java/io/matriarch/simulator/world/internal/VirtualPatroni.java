@@ -35,12 +35,12 @@ public final class VirtualPatroni {
     private final ClusterSpec spec;
     private final Map<InstanceId, Node> nodes;
     private final Map<InstanceId, Long> lastInEtcd = new TreeMap<>();
-    /** Until when a member waits for its work; the end of an agent or of the host takes the answer with it. */
+    /** Until when a member waits for its work, whose result is lost if an agent or the host dies. */
     private final Map<InstanceId, Long> busyUntil = new TreeMap<>();
 
     private boolean paused;
     private boolean initialized;
-    /** k, as the last leader has set it. */
+    /** The number of required acknowledgements, as the last leader has set it. */
     private int acknowledgements;
 
     private Optional<Node> lastLeader = Optional.empty();
@@ -159,7 +159,7 @@ public final class VirtualPatroni {
                                         .isAtLeast(other.postgres().position()));
     }
 
-    /** With the default settings the model keeps k whatever is lost. */
+    /** With the default settings the number stays the same, however many standbys are lost. */
     private int wantedAcknowledgements(Node leader) {
         var policy = SyncPolicy.of(spec.settings());
         var running = (int) nodes.values().stream()

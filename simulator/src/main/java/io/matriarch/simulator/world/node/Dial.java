@@ -4,7 +4,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One attempt to connect to a node and to log in, within the production's patience. */
+/** One attempt to connect to a node and log in, with the production timeout. */
 final class Dial {
 
     static final Duration PATIENCE = Duration.ofSeconds(4);
@@ -12,17 +12,17 @@ final class Dial {
     /** TCP, key exchange, login, survey. */
     private static final int ROUND_TRIPS = 8;
 
-    /** Between the attempts of TCP. */
+    /** Between TCP's attempts. */
     private static final Duration[] PAUSES = {Duration.ofSeconds(1), Duration.ofSeconds(2)};
 
-    /** Whoever wants the connection. */
+    /** Receives the result. */
     interface Caller {
         void connected(Session session);
 
-        /** There is no way to the host. */
+        /** The host cannot be reached. */
         void unreachable(String why);
 
-        /** A connection that was there is lost. */
+        /** An established connection is lost. */
         void broken(String why);
     }
 
@@ -35,7 +35,7 @@ final class Dial {
     private final long limitNanos;
     private int attempts;
 
-    /** @param node who has the address; absent when nobody */
+    /** @param node the node with that address, if there is one */
     Dial(
             VirtualConnector connector,
             Way way,

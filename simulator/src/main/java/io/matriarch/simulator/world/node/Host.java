@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** What an agent finds on its host and around it. */
+/** The parts of an agent's host, and the services that it reaches. */
 record Host(
         InstanceId instance,
         Place place,

@@ -24,15 +24,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The host of one instance: a virtual machine with a monotonic clock, a disk for the agent's pledge, PostgreSQL, at most one
- * agent, and its deadman. It comes up without an agent unless it is {@link #runUnderSystemd under systemd}.
+ * The host of one instance: a virtual machine with a monotonic clock, the agent's state file, PostgreSQL, at most one
+ * agent, and its watchdog. It boots without an agent unless it is {@link #runUnderSystemd under systemd}.
  *
- * <p>A stalled machine stands still as a whole and then goes on as if nothing had been. Its monotonic clock has not counted
- * meanwhile, while etcd's has: that is what a paused virtual machine does, and no deadline on it can notice.
+ * <p>A stalled machine pauses as a whole. Its monotonic clock stops while etcd's runs on, as in a paused virtual
+ * machine, so no deadline on it notices the pause.
  */
 public final class Node {
 
-    /** What a monotonic clock says when the first processes start. */
+    /** The monotonic clock's value when the first processes start. */
     private static final long AFTER_BOOT_NANOS = Duration.ofSeconds(15).toNanos();
 
     private static final long LONGEST_UPTIME_NANOS = Duration.ofDays(400).toNanos();
@@ -58,14 +58,14 @@ public final class Node {
     private boolean withoutAgents;
     private Logins logins = Logins.WORK;
 
-    /** What becomes of a command that somebody gives over SSH. */
+    /** The outcome of a command over SSH. */
     enum Logins {
         WORK,
         FAIL,
         HANG
     }
 
-    /** A host that is up, with nothing on its disk. */
+    /** A host that is up, with an empty disk. */
     public Node(
             InstanceId instance,
             NodeAddress address,
@@ -80,7 +80,7 @@ public final class Node {
         this.address = address;
         this.time = time;
         var random = chance.of("node " + instance);
-        // No two machines were started at the same moment, so that no clock makes sense to another.
+        // Each machine has another uptime, so that a mix-up of their clocks shows.
         var clock = new NodeClock(time, random.nextLong(AFTER_BOOT_NANOS, LONGEST_UPTIME_NANOS));
         var pledges = new PledgeFile(instance, clock, random, calibration.pledge(), history);
         host = new Host(
@@ -98,7 +98,7 @@ public final class Node {
                 history);
     }
 
-    // What is true of it
+    // Its state
 
     public InstanceId instance() {
         return host.instance();
@@ -121,22 +121,21 @@ public final class Node {
         return up;
     }
 
-    /** What its agent knows; empty when there is none, or it is only starting. */
+    /** The state of its agent; empty if none runs or it is still starting. */
     public Optional<AgentState> agent() {
         return process().flatMap(VirtualAgent::state);
     }
 
-    /** What its monotonic clock says. */
     public long monotonicNanos() {
         return host.clock().nanos();
     }
 
-    // What can happen to it
+    // Faults
 
     /**
-     * It is gone from one moment to the next, until {@link #boot}.
+     * Crashes the host until {@link #boot}.
      *
-     * @param powerLost whether what was written and not forced to disk is gone, too
+     * @param powerLost whether unsynced writes are lost
      */
     public void crash(boolean powerLost) {
         if (!up) {
@@ -151,13 +150,13 @@ public final class Node {
         host.postgres().hostCrashed(powerLost);
     }
 
-    /** It is gone, until {@link #boot}, and its data directory for good. */
+    /** Crashes the host until {@link #boot}, and deletes its data directory. */
     public void loseData() {
         crash(false);
         host.postgres().loseData();
     }
 
-    /** It restarts with the volume of another system where its data directory was. */
+    /** Reboots with another system's volume in place of its data directory. */
     public void restartWithOtherData() {
         crash(false);
         host.postgres().mountOther();
@@ -188,14 +187,14 @@ public final class Node {
         };
     }
 
-    /** It restarts with its own again. */
+    /** Reboots with its own volume. */
     public void restartWithOwnData() {
         crash(false);
         host.postgres().mountOwn();
         boot();
     }
 
-    /** It comes up again, with neither agent nor PostgreSQL running. */
+    /** Boots the host, with neither agent nor PostgreSQL running. */
     public void boot() {
         if (up) {
             return;
@@ -268,7 +267,7 @@ public final class Node {
         }
     }
 
-    /** The agent that runs now surveys a host with that software. Without this call it reports none. */
+    /** Makes the running agent report that software. Without this call it reports none. */
     public void survey(Software installed) {
         process().ifPresent(running -> running.survey(installed));
     }
@@ -277,7 +276,7 @@ public final class Node {
         endAgent("killed");
     }
 
-    /** No agent can be started on it, and the one that runs ends; or one can again. */
+    /** Ends the running agent and keeps new ones from starting, or allows them again. */
     public void breakAgents(boolean on) {
         withoutAgents = on;
         if (on) {
@@ -285,7 +284,7 @@ public final class Node {
         }
     }
 
-    /** Nor does anything else that somebody starts over SSH: it fails, or never ends. */
+    /** As {@link #breakAgents}, and every command over SSH fails or hangs. */
     public void breakLogins(boolean on, boolean hang) {
         logins = on ? (hang ? Logins.HANG : Logins.FAIL) : Logins.WORK;
         if (on) {
@@ -329,7 +328,7 @@ public final class Node {
         agent.ifPresent(process -> process.freeze(on));
     }
 
-    /** The virtual machine is paused, or goes on. */
+    /** Pauses or resumes the virtual machine. */
     public void stall(boolean on) {
         if (!up || host.clock().isStalled() == on) {
             return;
@@ -340,7 +339,7 @@ public final class Node {
     }
 
     /**
-     * Its monotonic clock runs so fast from now on.
+     * Sets the rate of its monotonic clock.
      *
      * @param rate of real time, such as 0.5
      */
@@ -348,17 +347,17 @@ public final class Node {
         host.clock().run(rate);
     }
 
-    /** Forcing the agent's files to disk takes until this ends. */
+    /** Blocks fsync of the agent's files while on. */
     public void stallFsync(boolean on) {
         host.pledges().stall(on);
     }
 
-    /** The agent can write few files. */
+    /** Makes some writes of the agent's state file fail. */
     public void fillDisk(boolean on) {
         host.pledges().fill(on);
     }
 
-    // What those see who have logged in
+    // For SSH connections
 
     /** Whether a connection that was made in that boot, or is made now, gets an answer. */
     boolean answers(long boot) {
@@ -388,7 +387,7 @@ public final class Node {
                 Duration.ofNanos(time.nowNanos() - agentSinceNanos).toSeconds());
     }
 
-    /** Whether anybody has ever installed something of this instance. */
+    /** Whether the instance's directory has been created on the host. */
     boolean hasHome() {
         return home;
     }
@@ -417,7 +416,7 @@ public final class Node {
         });
     }
 
-    /** The fence over SSH: nothing is left to guard. */
+    /** Ends the watchdog after fencing over SSH. */
     void endDeadman() {
         host.deadman().end();
     }

@@ -8,9 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's monotonic clock, and the timers that run by it. It may run fast or slow, begins anew at each boot, and does not count
- * while the virtual machine is stalled: so does CLOCK_MONOTONIC of a paused one, and it is the dangerous choice, because etcd
- * counts on.
+ * A host's monotonic clock and its timers. It can run fast or slow, restarts at each boot, and stops while the virtual
+ * machine is paused, as CLOCK_MONOTONIC does. That is the dangerous case, because etcd's clock runs on.
  */
 final class NodeClock {
 
@@ -21,19 +20,18 @@ final class NodeClock {
     private double rate = 1;
     private boolean stalled;
 
-    /** @param nanos what it says now */
+    /** @param nanos its initial value */
     NodeClock(VirtualTime time, long nanos) {
         this.time = time;
         sinceNanos = time.nowNanos();
         nanosThen = nanos;
     }
 
-    /** What it says now. */
     long nanos() {
         return stalled ? nanosThen : at(time.nowNanos());
     }
 
-    /** The wall clock, which is right. */
+    /** The wall clock, which is always correct. */
     Instant wall() {
         return time.instant();
     }
@@ -42,21 +40,21 @@ final class NodeClock {
         return stalled;
     }
 
-    /** Everything on the host stands still, or goes on where it was. */
+    /** Pauses or resumes the host. */
     void stall(boolean on) {
         rebase();
         stalled = on;
         rearm();
     }
 
-    /** @param ofRealTime 1 when it runs as it should */
+    /** @param ofRealTime 1 for a correct clock */
     void run(double ofRealTime) {
         rebase();
         rate = ofRealTime;
         rearm();
     }
 
-    /** The host went down: nothing that was to happen on it will, and from now on the clock counts from {@code nanos}. */
+    /** The host has gone down: drops all timers, and restarts the clock at {@code nanos}. */
     void restart(long nanos) {
         armed.forEach(Timer::forget);
         armed.clear();
@@ -70,7 +68,7 @@ final class NodeClock {
         return new Timer(what);
     }
 
-    /** Lets {@code what} happen on this host after it has worked so long; that is not reckoned by its clock. */
+    /** Runs {@code what} after {@code workNanos} of real time in which the host is not paused. */
     void after(long workNanos, Runnable what) {
         timer(what).set(nanos() + scaled(workNanos));
     }
@@ -94,7 +92,7 @@ final class NodeClock {
         return rate == 1 ? nanos : (long) Math.floor(nanos * rate);
     }
 
-    /** The first moment of the world, from now on, at which this clock says {@code nanos} or more. */
+    /** The first virtual time, from now on, at which this clock shows at least {@code nanos}. */
     private long worldNanos(long nanos) {
         var left = nanos - nanosThen;
         var moment = sinceNanos + (rate == 1 ? left : (long) Math.ceil(left / rate));
@@ -104,7 +102,7 @@ final class NodeClock {
         return Math.max(moment, time.nowNanos());
     }
 
-    /** Goes off once each time it is set. */
+    /** Fires once each time it is set. */
     final class Timer {
         private final Runnable what;
         private final Runnable alarm = this::goOff;
@@ -116,7 +114,7 @@ final class NodeClock {
             this.what = what;
         }
 
-        /** Goes off when the clock says {@code nanos}, and not at the moment it was set to before. */
+        /** Sets it to fire when the clock shows {@code nanos}, replacing an earlier setting. */
         void set(long nanos) {
             dueNanos = nanos;
             if (!set) {

@@ -12,15 +12,15 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The file in which an agent keeps its pledge. A new one is written beside it and forced to disk, takes its place, and is there
- * for good when the directory is forced to disk, too: a power failure before that brings the old one back.
+ * The agent's state file. A new version is written beside it, synced and renamed. It is durable once the directory is
+ * synced too; a power loss before that brings back the old version.
  */
 final class PledgeFile {
 
-    /** How much of the whole goes by until the new file is in place. */
+    /** The part of a write's duration that passes before the rename. */
     private static final double UNTIL_IN_PLACE = 0.7;
 
-    /** How often one is longer than the room that is kept for it. */
+    /** The probability that a version exceeds the space reserved for it. */
     private static final double TOO_LONG = 0.1;
 
     private final InstanceId instance;
@@ -42,12 +42,12 @@ final class PledgeFile {
         this.history = history;
     }
 
-    /** What no power failure takes back. */
+    /** The version that survives a power loss. */
     Pledge onDisk() {
         return onDisk;
     }
 
-    /** Reads it as an agent does that starts: it is on disk before it is believed. */
+    /** Reads it as a starting agent does, which syncs it first. */
     void read(Consumer<Pledge> reader) {
         if (inPlace.equals(onDisk)) {
             reader.accept(inPlace);
@@ -62,8 +62,8 @@ final class PledgeFile {
     /**
      * Replaces it.
      *
-     * @param process runs the steps of whoever writes, as long as there is somebody
-     * @param done hears whether it is on disk
+     * @param process runs the writer's steps while its process lives
+     * @param done receives whether the write succeeded
      */
     void write(Pledge pledge, Executor process, Consumer<Boolean> done) {
         var nanos = delay.drawNanos(random);
@@ -80,7 +80,7 @@ final class PledgeFile {
     private void put(Pledge pledge, long untilOnDisk, Executor process, Consumer<Boolean> done) {
         inPlace = pledge;
         Runnable forced = () -> {
-            // A system call: it ends even if nobody is left who made it.
+            // A system call completes even if its process has died.
             force();
             process.execute(() -> done.accept(true));
         };
@@ -102,7 +102,7 @@ final class PledgeFile {
         }
     }
 
-    /** Forcing files to disk takes until this ends. */
+    /** Blocks fsync while on. */
     void stall(boolean on) {
         stalled = on;
         if (!on) {
@@ -112,12 +112,12 @@ final class PledgeFile {
         }
     }
 
-    /** Only what finds the room that was kept by the one before it can be written. */
+    /** On a full disk, only a version that fits the reserved space can be written. */
     void fill(boolean on) {
         full = on;
     }
 
-    /** Nobody is left who reads or writes it. */
+    /** The host has crashed. */
     void crash(boolean powerLost) {
         held.clear();
         if (powerLost) {
@@ -125,7 +125,7 @@ final class PledgeFile {
         }
     }
 
-    /** An older copy takes its place. */
+    /** Replaces it with an older copy. */
     void restore(Pledge older) {
         inPlace = older;
         onDisk = older;

@@ -15,22 +15,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Until when a server may accept writes by what its agent was told, reckoned beside the agent's own reckoning, to judge that: a ttl less the
- * margin from when a keepalive, a canary that standbys count, or a question to all other members was <em>sent</em>. Times are those of the
- * host's clock.
+ * The write deadline that an agent's inputs justify, computed independently to check the agent's own. It is the TTL
+ * less the margin after a keepalive, a heartbeat write that standbys acknowledge, or a failsafe request was
+ * <em>sent</em>. Times are on the host's clock.
  */
 final class Proof {
 
-    /** What a server gets at the most that an agent finds running, until there is proof. */
+    /** The longest grace period for a server that a new agent finds running. */
     private static final long GRACE = Duration.ofSeconds(4).toNanos();
 
-    /** The same where its agent held the key, and nobody knows what was left of it. */
+    /** The grace period if the previous agent held the leader key and its remaining time is unknown. */
     private static final long UNWATCHED_GRACE = Duration.ofSeconds(1).toNanos();
 
-    /** The same where its agent was not to lead, and stops it as soon as it is seen to accept writes. */
+    /**
+     * The grace period if the previous agent was not to be primary; the new one stops the server as soon as it sees it
+     * writable.
+     */
     private static final long STANDBY_GRACE = Duration.ofSeconds(30).toNanos();
 
-    /** What others have said, to a leader of that epoch. */
+    /** An extension of the deadline by other members, valid for the primary of that epoch. */
     private record Vouch(Epoch epoch, long untilNanos) {}
 
     private final SortedMap<Long, Epoch> counted = new TreeMap<>();
@@ -42,9 +45,9 @@ final class Proof {
     /**
      * For an agent that starts now.
      *
-     * @param found what the watchdog process says
-     * @param held whether its predecessor held the leader key
-     * @param followed whether its predecessor had been told not to lead
+     * @param found the state of the watchdog process
+     * @param held whether the previous agent held the leader key
+     * @param followed whether the previous agent's assignment was not to be primary
      */
     Proof(Vigil found, boolean held, boolean followed, long now) {
         var usual = followed && !held ? STANDBY_GRACE : GRACE;
@@ -58,9 +61,9 @@ final class Proof {
     }
 
     /**
-     * How long {@code deadline}, which is still to come, goes on after the end of what is proven; 0 or less when it does not.
+     * By how much a future {@code deadline} exceeds the proven one; 0 or less if it does not.
      *
-     * @param accepted the epoch in which its agent acts: what others have said to a leader of another is nothing to it
+     * @param accepted the agent's epoch; an extension for another epoch does not count
      */
     long exceededBy(long deadline, Epoch accepted, long now) {
         var own = leased ? leaseUntil : graceUntil;
@@ -68,7 +71,7 @@ final class Proof {
         return deadline - Math.max(now, proven);
     }
 
-    /** Standbys have to acknowledge the canary with that id, under the names of that epoch. */
+    /** Records that standbys have to acknowledge the heartbeat with that ID, under their names of that epoch. */
     void counts(long id, Epoch epoch) {
         counted.put(id, epoch);
     }
@@ -99,11 +102,11 @@ final class Proof {
             case LeaseAnswer.Acquired(Acquisition.Taken _) -> hold(until);
             case LeaseAnswer.Renewed(Renewal.Renewed _) -> hold(leased ? Math.max(leaseUntil, until) : until);
             case LeaseAnswer.Renewed(Renewal.Lost _) -> lose(now);
-            // What was proven before lasts, as when etcd does not answer.
+            // The proven deadline stays, as when etcd does not answer.
             case LeaseAnswer.Renewed(Renewal.Forgotten _) -> {}
             case LeaseAnswer.Acquired(Acquisition.StaleEpoch(var recorded))
             when recorded.isBefore(vouch.epoch()) -> lose(now);
-            // Another leads, or nobody is to: whatever others have said for it is over, too.
+            // Another instance is primary, or none is to be: extensions by other members end too.
             case LeaseAnswer.Acquired(Acquisition.HeldBy _),
                     LeaseAnswer.Acquired(Acquisition.StaleEpoch _),
                     LeaseAnswer.Released(Release.Released _) -> {

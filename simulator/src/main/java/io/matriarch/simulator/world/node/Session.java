@@ -17,7 +17,7 @@ final class Session {
     private int unanswered;
     private boolean closed;
 
-    /** @param broken hears why, once, when the connection is lost */
+    /** @param broken called once with the reason when the connection is lost */
     Session(Way way, Node node, Consumer<String> broken) {
         this.way = way;
         this.node = node;
@@ -31,25 +31,25 @@ final class Session {
         return node;
     }
 
-    /** Something arrives at the node, after all that was sent before. */
+    /** Sends a message to the node, in order. */
     void atNode(Runnable arrival) {
         if (!closed) {
             toNode.send(arrival);
         }
     }
 
-    /** Something arrives at the orchestrator, after all that was sent before, unless the session is closed by then. */
+    /** Sends a message to the orchestrator, in order. It is dropped if the session closes first. */
     void atOrchestrator(Runnable arrival) {
         toOrchestrator.send(arrival);
     }
 
-    /** Runs a script on the node. A channel is opened for it first, so nothing is begun that the node has not agreed to. */
+    /** Runs a script on the node, after the round trip that opens its channel. */
     void script(Runnable script) {
         atNode(() -> atOrchestrator(() -> atNode(script)));
     }
 
     /**
-     * Closes it from the orchestrator's side. What was sent before still reaches the node, and then {@code lastWord}, however
+     * Closes it from the orchestrator's side. Earlier messages still reach the node, followed by the close, however
      * long that takes.
      */
     void close(Runnable lastWord) {
@@ -64,7 +64,7 @@ final class Session {
         return closed;
     }
 
-    /** Once a second. A keepalive and its answer wait their turn like everything else that the connection carries. */
+    /** Called once a second. A keepalive and its reply queue behind the connection's other messages. */
     void keepAlive() {
         if (way.reaches(node) && !toNode.isHeldUpFor(KEEPALIVE_NANOS) && !toOrchestrator.isHeldUpFor(KEEPALIVE_NANOS)) {
             unanswered = 0;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Agents' configurations as the production's {@code AgentConfigs} makes them, with passwords that are no secrets. */
+/** Agent configurations as the production {@code AgentConfigs} builds them, with dummy passwords. */
 final class VirtualConfigs {
 
     private static final EtcdChoice ETCD = new EtcdChoice(List.of());

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One process's way to the nodes, as the production's {@code SshConnector} is: every link and every fence is a connection of its
- * own. Agents' jars are taken to be everywhere already.
+ * One orchestrator's SSH access to the nodes. As in {@code SshConnector}, each link and each fencing has its own
+ * connection. The agent's jar is assumed to be installed everywhere.
  */
 public final class VirtualConnector implements NodeConnector {
 
@@ -43,7 +43,7 @@ public final class VirtualConnector implements NodeConnector {
     private boolean gone;
     private Executor threads = Runnable::run;
 
-    /** One whose journal may be older than the configurations on the hosts. */
+    /** {@code guard} protects hosts whose configuration is newer than the orchestrator's journal. */
     public VirtualConnector(
             Place orchestrator,
             Function<NodeAddress, Optional<Node>> nodes,
@@ -105,7 +105,10 @@ public final class VirtualConnector implements NodeConnector {
                 .strike(profile);
     }
 
-    /** The process has died: no listener hears anything more, and nodes see their connections closed as the way lets them. */
+    /**
+     * The orchestrator has died: its listeners are no longer called, and the nodes see the connections close once the
+     * network allows.
+     */
     public void gone() {
         gone = true;
         links.forEach(VirtualLink::close);
@@ -113,7 +116,7 @@ public final class VirtualConnector implements NodeConnector {
         List.copyOf(sessions).forEach(session -> close(session, () -> {}));
     }
 
-    /** As only this process says it. */
+    /** The greeting, which is unique to this process. */
     ToAgent.Hello hello() {
         return hello;
     }
@@ -124,12 +127,12 @@ public final class VirtualConnector implements NodeConnector {
 
     // Connections
 
-    /** Connects and logs in, within {@code patience}. */
+    /** Connects and logs in. */
     void dial(NodeAddress address, Duration patience, Dial.Caller caller) {
         new Dial(this, way, address, nodes.apply(address), patience, caller).attempt();
     }
 
-    /** The connection is there. */
+    /** The connection is established. */
     void connected(Node node, Dial.Caller caller) {
         var session = new Session(way, node, caller::broken);
         sessions.add(session);
@@ -140,7 +143,7 @@ public final class VirtualConnector implements NodeConnector {
         caller.connected(session);
     }
 
-    /** Closes a connection; {@code lastWord} is what the node makes of that. */
+    /** Closes a connection, and runs the callback when the node notices. */
     void close(Session session, Runnable lastWord) {
         session.close(lastWord);
         sessions.remove(session);
@@ -158,7 +161,7 @@ public final class VirtualConnector implements NodeConnector {
         }
     }
 
-    /** The listeners of links run there, so that they stand still with their orchestrator. */
+    /** Runs the listeners of links on {@code executor}, so that they pause with their orchestrator. */
     public VirtualConnector listeningOn(Executor executor) {
         threads = executor;
         return this;

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The deadman of a host, as the production's {@code Deadman} and the agent's way to it: a process of its own, which neither dies nor
- * freezes with the agent, and stands still only when the whole machine does. An agent that finds none, or loses it, starts one.
+ * The watchdog of a host and the agent's connection to it. It is a separate process that neither dies nor freezes with
+ * the agent, and pauses only with the whole machine. An agent starts one if it finds none or loses it.
  */
 final class VirtualDeadman {
 
-    /** Who tells it what to do: runs as the agent's process runs. */
+    /** The agent, which runs steps only while its process does. */
     interface Attendant extends Executor {
         void acknowledged(long deadlineNanos);
     }
@@ -24,10 +24,10 @@ final class VirtualDeadman {
     private static final long SHORTEST_WAIT = Duration.ofMillis(1).toNanos();
     private static final long BETWEEN_LOOKS = Duration.ofMillis(200).toNanos();
 
-    /** From the start of its JVM until it guards; on a busy machine it took a second. */
+    /** From its start until it enforces a deadline; a second was measured on a busy machine. */
     private static final long START = Duration.ofMillis(300).toNanos();
 
-    /** A line through a socket and back, measured: tens of microseconds. */
+    /** A round trip over its socket, measured at tens of microseconds. */
     private static final long ANSWER = 60_000;
 
     private static final Vigil REST = new Vigil.Rest();
@@ -41,10 +41,10 @@ final class VirtualDeadman {
     private final NodeClock.Timer birth;
     private Optional<Attendant> agent = Optional.empty();
     private Vigil told = REST;
-    /** What it keeps to; {@link Vigil.Unwatched} while there is none. */
+    /** What it enforces; {@link Vigil.Unwatched} while no watchdog runs. */
     private Vigil vigil = UNWATCHED;
 
-    /** The end of an early freeze as its agent has told it, and as it keeps to it. */
+    /** The end of an early freeze: as the agent has sent it, and as the watchdog enforces it. */
     private Optional<Long> toldFrozenUntil = Optional.empty();
 
     private Optional<Long> frozenUntil = Optional.empty();
@@ -66,12 +66,12 @@ final class VirtualDeadman {
         return !(vigil instanceof Vigil.Unwatched);
     }
 
-    /** Whether it would end a server that accepts writes for too long. */
+    /** Whether it enforces a write deadline. */
     boolean isGuarding() {
         return vigil instanceof Vigil.Guard;
     }
 
-    /** An agent comes and asks what its predecessor said last. */
+    /** A new agent connects, and learns what the previous agent sent last. */
     Vigil attend(Attendant successor) {
         agent = Optional.of(successor);
         told = isThere() ? vigil : REST;
@@ -82,7 +82,7 @@ final class VirtualDeadman {
         return vigil;
     }
 
-    /** Its agent says what to do from now on. */
+    /** The agent sets or clears the write deadline. */
     void tell(Vigil what) {
         if (what instanceof Vigil.Rest && (postgres.isWritable() || postgres.isFrozen())) {
             waived = true;
@@ -130,7 +130,7 @@ final class VirtualDeadman {
         }
     }
 
-    /** Its agent is gone. One that has nothing to guard ends then, too. */
+    /** The agent has exited. A watchdog with nothing to enforce exits too. */
     void hungUp() {
         agent = Optional.empty();
         endIfIdle();
@@ -142,7 +142,7 @@ final class VirtualDeadman {
         }
     }
 
-    /** {@code kill -9}. Its agent sees that at once, unless it is frozen. */
+    /** {@code kill -9}. The agent notices at once, unless it is frozen. */
     void kill() {
         if (isThere()) {
             end();
@@ -162,7 +162,7 @@ final class VirtualDeadman {
         birth.unset();
     }
 
-    /** One that nobody is there to tell what to do keeps to what it was started with. */
+    /** Without an agent, a new watchdog enforces what it was started with. */
     private void born() {
         if (missed) {
             missed = false;
@@ -214,7 +214,7 @@ final class VirtualDeadman {
 
     private void letRun() {
         if (vigil instanceof Vigil.Guard guard) {
-            // Also where a mutant lets no deadline pass the next look is later than this one.
+            // The next check has to be later than this one, even under a mutant that never lets a deadline pass.
             timer.set(Math.max(guard.untilNanos(), clock.nanos() + SHORTEST_WAIT));
         } else {
             timer.unset();
@@ -239,7 +239,7 @@ final class VirtualDeadman {
         }
     }
 
-    /** A takeover starts one before the agent asks for it. */
+    /** An adoption starts the watchdog before the agent asks for it. */
     void startAtRest() {
         end();
         vigil = REST;

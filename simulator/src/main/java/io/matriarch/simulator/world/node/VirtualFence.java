@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One fence over SSH, as the production's {@code SshFence} with its script. */
+/** One fencing over SSH, as {@code SshFence} does it with its script. */
 final class VirtualFence implements Dial.Caller {
 
     private static final Duration PATIENCE = Duration.ofSeconds(12);
@@ -44,7 +44,7 @@ final class VirtualFence implements Dial.Caller {
         there.script(() -> run(there));
     }
 
-    /** The script, which runs to its end whether or not anybody still wants to know. */
+    /** The script, which completes even if the orchestrator no longer waits for it. */
     private void run(Session there) {
         var node = there.node();
         if (node.logins() != Node.Logins.WORK) {

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The thread in an agent's process that kills PostgreSQL when the watchdog process has not frozen it: as the production's {@code FenceWatch},
- * which dies and freezes with the process, too.
+ * The agent's thread that kills PostgreSQL if the watchdog process has not frozen it. Like the production {@code
+ * FenceWatch}, it dies and freezes with the agent.
  */
 final class VirtualFenceWatch {
 
@@ -29,7 +29,7 @@ final class VirtualFenceWatch {
         timer = host.clock().timer(() -> agent.execute(this::look));
     }
 
-    /** Until when the server may accept writes; empty when it cannot. */
+    /** Sets the write deadline; empty if there is none to enforce. */
     void moveDeadline(Optional<Long> untilNanos) {
         deadlineNanos = untilNanos;
         ranBefore &= untilNanos.filter(until -> until <= host.clock().nanos()).isPresent();

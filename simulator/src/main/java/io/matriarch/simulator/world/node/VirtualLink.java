@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One life of a link, as the production's {@code SshLink} and {@code Attachment}: connect, look for the agent, greet it or start
- * one, replace one that does not answer, configure it, and then pass on what either side says.
+ * One link to an agent, as in {@code SshLink} and {@code Attachment}. It connects, greets the agent or starts one,
+ * replaces one that does not answer, configures it, and then relays messages.
  */
 final class VirtualLink implements Link, Dial.Caller {
 
@@ -26,7 +26,7 @@ final class VirtualLink implements Link, Dial.Caller {
     private static final Duration BETWEEN_PROCESS_CHECKS = Duration.ofSeconds(1);
     private static final long START_POLL_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** One attempt to be answered by an agent. */
+    /** One attempt to get an answer from an agent. */
     private final class Greeting implements VirtualControlSocket.Peer {
         private final long listenUntilNanos;
         private final Duration answering;
@@ -39,8 +39,8 @@ final class VirtualLink implements Link, Dial.Caller {
         private boolean ended;
 
         /**
-         * @param listening how long it may take until somebody listens
-         * @param answering how long whoever listens may take to answer
+         * @param listening how long to wait for the socket to listen
+         * @param answering how long to wait for the answer
          */
         Greeting(Duration listening, Duration answering, Consumer<String> unanswered) {
             listenUntilNanos = way.time().nowNanos() + listening.toNanos();
@@ -106,7 +106,7 @@ final class VirtualLink implements Link, Dial.Caller {
             there().atNode(() -> socket.ifPresent(a -> channel.ifPresent(c -> a.hear(c, message))));
         }
 
-        /** At the node: our end of the channel is closed. */
+        /** Runs at the node when the orchestrator's end of the channel has closed. */
         void hangUp() {
             socket.ifPresent(a -> channel.ifPresent(a::hungUp));
         }
@@ -172,7 +172,7 @@ final class VirtualLink implements Link, Dial.Caller {
         return over;
     }
 
-    // What its holder says
+    // For the orchestrator
 
     @Override
     public void send(ToAgent message) {
@@ -221,7 +221,7 @@ final class VirtualLink implements Link, Dial.Caller {
         return session.orElseThrow();
     }
 
-    // Its way to the agent
+    // Connecting to the agent
 
     void live() {
         connector.dial(profile.address(), Dial.PATIENCE, this);
@@ -297,7 +297,7 @@ final class VirtualLink implements Link, Dial.Caller {
         there().atOrchestrator(() -> lose(Reach.AGENT_UNREACHABLE, "the agent exited immediately"));
     }
 
-    /** The end of the script that starts an agent: it waits for the socket. */
+    /** The last part of the script that starts an agent, which waits for the socket. */
     private void await(VirtualAgent started, long looks) {
         if (started.hasEnded()) {
             endedAtOnce();

@@ -7,7 +7,7 @@ import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.Place;
 import java.util.random.RandomGenerator;
 
-/** What an orchestrator's connections go through. */
+/** The network path from an orchestrator to the nodes. */
 record Way(
         Place orchestrator,
         VirtualTime time,
@@ -16,7 +16,7 @@ record Way(
         Network network,
         History history) {
 
-    /** Whether something sent there now would be answered. */
+    /** Whether the node would answer now. */
     boolean reaches(Node node) {
         return node.answers() && network.connects(orchestrator, node.place());
     }

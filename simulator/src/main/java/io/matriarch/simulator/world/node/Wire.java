@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * One direction of a TCP connection with a node: what is sent arrives once and in order. What the network swallows is sent again,
- * at ever longer intervals, by the kernel: also when the sender has closed the connection or died meanwhile.
+ * One direction of a TCP connection with a node: messages arrive once and in order. The kernel retransmits lost ones at
+ * growing intervals, even after the sender has closed the connection or died.
  */
 final class Wire {
 
@@ -23,10 +23,10 @@ final class Wire {
     private long lastArrivalNanos;
     private boolean stuck;
     private boolean ended;
-    /** Arrivals that were reckoned with before the wire was stuck are of a lower one. */
+    /** Increases when the stream gets stuck, which invalidates the arrivals already scheduled. */
     private long attempt;
 
-    /** @param node one of the two ends, as long as it has not been down since */
+    /** @param node one of the two ends; the connection ends when it reboots */
     Wire(VirtualTime time, Network network, Place from, Place to, Node node) {
         this.time = time;
         way = network.way(from, to);
@@ -34,7 +34,7 @@ final class Wire {
         boot = node.boots();
     }
 
-    /** Sends something that happens at the other end when it arrives there. */
+    /** Sends a message; {@code arrival} runs at the other end. */
     void send(Runnable arrival) {
         if (ended) {
             return;
@@ -50,12 +50,12 @@ final class Wire {
         }
     }
 
-    /** Whether what is sent now would take longer than {@code limitNanos}: it arrives after all that waits to be sent again. */
+    /** Whether a message sent now would take longer than {@code limitNanos}, behind those that await retransmission. */
     boolean isHeldUpFor(long limitNanos) {
         return stuck || lastArrivalNanos - time.nowNanos() > limitNanos;
     }
 
-    /** Nobody listens at the other end any more. */
+    /** The receiver has closed its end. */
     void end() {
         ended = true;
         underWay.clear();

@@ -10,14 +10,14 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.matriarch.cluster.ClusterActor;
 
-/** What a shard is to its entity: it starts the cluster's actor, passes on what comes, and hears of its end. */
+/** Stands in for a shard: starts the cluster's actor, forwards messages to it, and watches it. */
 final class HostedCluster extends AbstractBehavior<ClusterActor.Message> {
 
-    /** Who has to know. */
+    /** Learns of the actor's start and failure. */
     interface Host {
         void started(ActorRef<ClusterActor.Message> cluster);
 
-        /** The actor has ended, and nobody had ended it. */
+        /** The actor has failed. */
         void failed(Throwable cause);
     }
 

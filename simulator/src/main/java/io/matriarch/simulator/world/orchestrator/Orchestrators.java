@@ -35,21 +35,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two orchestrators, numbered 1 and 2, and the journal they share. The oldest hosts the cluster's actor. When it dies the other
- * takes over once the split-brain resolver is sure; when it comes back it is the youngest.
+ * Two orchestrators, numbered 1 and 2, and their shared journal. The older hosts the cluster's actor. If it dies, the
+ * other takes over after the split-brain resolver's delay; a restarted one is the younger.
  */
 public final class Orchestrators {
 
     /** Akka's default: a node that cannot be reached is downed after this long. */
     public static final Duration SPLIT_BRAIN_DELAY = Duration.ofSeconds(20);
 
-    /** A process that starts has joined, and learnt or taken what is hosted where, after this long. */
+    /** How long a starting process takes to join and to take over shards. */
     private static final Duration JOINING = Duration.ofSeconds(5);
 
     /** {@code entity-restart-backoff} of production: an actor that failed is started again after this long. */
     private static final Duration ENTITY_RESTART = Duration.ofSeconds(2);
 
-    /** So long an operator's question waits for the cluster's actor ({@code ShardedClusters}). */
+    /** How long an operator's request waits for the cluster's actor ({@code ShardedClusters}). */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final int COUNT = 2;
@@ -68,7 +68,7 @@ public final class Orchestrators {
     private final List<String> failures = new ArrayList<>();
     private SiteCourier.Clusters others = SiteCourier.Clusters.NONE;
 
-    /** One orchestrator's actor, from when it was started until it is gone. */
+    /** One orchestrator's actor, from its start to its end. */
     private final class Hosting implements HostedCluster.Host {
         private final int number;
         private @Nullable ActorRef<ClusterActor.Message> shard;
@@ -101,7 +101,7 @@ public final class Orchestrators {
         }
     }
 
-    /** As the other, with production's delay before a takeover. */
+    /** With production's delay before a takeover. */
     public Orchestrators(
             AkkaRuntime runtime,
             VirtualTime time,
@@ -140,8 +140,8 @@ public final class Orchestrators {
     }
 
     /**
-     * Tells {@code mourner} the number of an orchestrator at the moment it is gone, before any of its actors gets another turn: its
-     * connections break without a word, and nothing it still tries may get out.
+     * Calls the listener with an orchestrator's number at the moment it dies, before any of its actors runs again, so
+     * that none of their further messages gets out.
      */
     public void whenGone(IntConsumer mourner) {
         mourners.add(mourner);
@@ -177,7 +177,7 @@ public final class Orchestrators {
 
     // Faults
 
-    /** The process that hosts the cluster dies; of two, the older. */
+    /** Kills the process that hosts the cluster; of two, the older. */
     public void crash() {
         eldestHost().ifPresent(number -> die(number, "crashed"));
     }
@@ -187,13 +187,13 @@ public final class Orchestrators {
         List.copyOf(up).forEach(number -> die(number, "crashed"));
     }
 
-    /** Whoever is down starts again, and one hosts the cluster at once. */
+    /** Restarts those that are down, and one hosts the cluster at once. */
     public void restartAll() {
         back();
         takeOver();
     }
 
-    /** The process dies that persists the next event: it is in the journal, and nothing is done about it. */
+    /** Kills the process that persists the next event, after the commit and before it acts on the event. */
     public void crashAfterNextPersist() {
         database.afterNextCommit(client -> hosting.keySet().stream()
                 .filter(number -> nameOf(number).equals(client))
@@ -201,20 +201,20 @@ public final class Orchestrators {
                 .ifPresent(number -> die(number, "crashed after it had persisted an event")));
     }
 
-    /** Whoever is down starts again; a crash that was still to come does not come. */
+    /** Restarts those that are down, and cancels a pending crash. */
     public void back() {
         database.forgetHook();
         for (var number = 1; number <= COUNT; number++) {
             if (!up.contains(number)) {
                 up.add(number);
-                // Who comes back under its old address is known not to be the old one: nobody waits to be sure.
+                // A restart at the same address proves that the old process is dead, so the resolver does not wait.
                 time.after(JOINING, this::takeOver);
             }
         }
     }
 
     /**
-     * The other hosts the cluster too, as if the network between them were cut and both went on.
+     * Makes both host the cluster, as in a split brain.
      *
      * @param on false: one of the two is downed, and starts again
      */
@@ -233,7 +233,7 @@ public final class Orchestrators {
         database.offerStaleSnapshot();
     }
 
-    /** The result returns the journal to what it is now; no orchestrator may be running then. */
+    /** Returns the action that restores the present journal, which needs all orchestrators to be down. */
     public Runnable backUpJournal() {
         return database.backUp(PersistenceIds.of(cluster));
     }
@@ -243,7 +243,7 @@ public final class Orchestrators {
         database.beDown(on);
     }
 
-    /** Every call to the journal takes so much longer; zero ends it. */
+    /** Adds a delay to every call to the journal; zero ends it. */
     public void journalSlow(Duration more) {
         database.beSlow(more);
     }
@@ -284,8 +284,8 @@ public final class Orchestrators {
     // Operators
 
     /**
-     * Gives a command to the cluster's actor. Who gets no answer, because nobody hosts it or the actor dies meanwhile, is told so by
-     * the HTTP API after a while; what is answered later is heard by nobody.
+     * Sends a command to the cluster's actor. If no orchestrator hosts it or the actor dies, the command times out as
+     * in the HTTP API, and a later answer is dropped.
      */
     public void execute(ClusterCommand command, Consumer<CommandAnswer> answered) {
         history.note(new Happening.CommandGiven(command));
@@ -302,7 +302,7 @@ public final class Orchestrators {
         }))));
     }
 
-    /** Asks the cluster's actor how things are; without one there is no answer. */
+    /** Asks the cluster's actor for its view; without an actor there is no answer. */
     public void view(Consumer<ClusterView> seen) {
         shard().ifPresent(shard -> shard.tell(new ClusterActor.GetView(once(seen))));
     }
@@ -328,24 +328,23 @@ public final class Orchestrators {
         return eldestHost().map(hosting::get).map(host -> host.shard);
     }
 
-    // Truth
+    // The real state, for checkers
 
     /** The orchestrator that hosts the cluster; of two, the older. */
     public Optional<Integer> eldestHost() {
         return up.stream().filter(hosting::containsKey).findFirst();
     }
 
-    /** What an orchestrator may ask the journal. */
     public JournalHead journalHead() {
         return database;
     }
 
-    /** All that is in the journal. */
+    /** All events in the journal. */
     public List<Persisted> journal() {
         return database.events(PersistenceIds.of(cluster));
     }
 
-    /** Exceptions that ended the cluster's actor: a bug each, or a planted one. */
+    /** The exceptions that ended the cluster's actor. Each is a real or a planted bug. */
     public List<String> failures() {
         return List.copyOf(failures);
     }

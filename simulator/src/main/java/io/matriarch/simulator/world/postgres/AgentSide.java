@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the agent's process remembers of its server, and the works it is in the middle of. All of it ends with that process. */
+/** What the agent's process knows about its server, and its work in progress. Both are lost when that process ends. */
 final class AgentSide {
 
     final Machine machine;
@@ -16,13 +16,13 @@ final class AgentSide {
     final Disk disk;
     final Contents contents = new Contents();
 
-    /** Whether the server has accepted a connection since it was started. */
+    /** Whether the server has accepted a connection since its start. */
     boolean answered;
 
     boolean endedOnPurpose;
     /** Whether the end of the WAL on disk is known. */
     boolean endKnown;
-    /** How many kills were ordered, so that a start finds out about one in the middle of it. */
+    /** The number of kills so far, by which a start detects a concurrent one. */
     int kills;
 
     @Nullable
@@ -43,12 +43,12 @@ final class AgentSide {
         exitListeners.add(listener);
     }
 
-    /** Whether it hears of the end of the server that runs now. */
+    /** Whether the agent watches for the exit of the running server. */
     boolean isWatching() {
         return watched == server.incarnation();
     }
 
-    /** Hears of the end of the server that runs now. */
+    /** Watches for the exit of the running server. */
     void watch() {
         watched = server.incarnation();
         server.onExit(guarded(this::tellExit));
@@ -71,7 +71,7 @@ final class AgentSide {
         interrupt();
     }
 
-    /** What the disk looks like if the work under way gets no further. */
+    /** Sets what happens to the disk if the work in progress is interrupted. */
     void ifInterrupted(@Nullable Runnable what) {
         interruption = what;
     }
@@ -84,12 +84,12 @@ final class AgentSide {
         }
     }
 
-    /** Lets the agent, or a program of its, go on so much later; never when the agent is gone by then. */
+    /** Schedules a step of the agent or of one of its programs. It is dropped if the agent exits first. */
     void after(long delayNanos, Runnable what) {
         machine.after(delayNanos, guarded(what));
     }
 
-    /** The same, as long as the agent lives. */
+    /** Wraps a step so that it does nothing once this agent process has exited. */
     Runnable guarded(Runnable what) {
         var mine = incarnation;
         return () -> {
@@ -99,7 +99,7 @@ final class AgentSide {
         };
     }
 
-    /** Other WAL is going to be there, or is. */
+    /** Called when the WAL on disk changes. */
     void forgetEnd() {
         endKnown = false;
     }
@@ -116,7 +116,7 @@ final class AgentSide {
         return new WorkResult.Plain(new Outcome.TimedOut(what));
     }
 
-    /** A work on a server of which no process may be left; {@code state} is what a look says meanwhile. */
+    /** Runs work that needs all server processes to be gone. Health checks report {@code state} meanwhile. */
     void during(@Nullable ServerState state, Consumer<WorkResult> done, Consumer<Consumer<WorkResult>> work) {
         if (server.isRunning() || server.lingers()) {
             done.accept(failed("processes are still running in the data directory"));

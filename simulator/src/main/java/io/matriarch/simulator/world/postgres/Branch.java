@@ -10,26 +10,29 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timeline as it really is. Two servers that fork off without knowing of each other give theirs the same number; here they stay
- * two.
+ * A timeline with its real identity. Two servers that are promoted independently can use the same timeline ID, and have
+ * different branches.
  */
 final class Branch {
 
     final Timeline timeline;
     final @Nullable Branch parent;
-    /** Where it left its parent, in bytes. */
+    /** The LSN at which it forked from its parent. */
     final long forkedAt;
-    /** Who writes it. */
+    /** The instance that writes it. */
     final InstanceId founder;
 
     private @Nullable TimelineHistory history;
 
-    /** Where its clients' commits end, in the first {@link #commitCount} places. */
+    /** The end LSNs of its clients' commits; the first {@link #commitCount} are valid. */
     private long[] commits = new long[0];
 
     private int commitCount;
 
-    /** Of the first timeline after pg_upgrade: the old system's last one, whose commits up to {@link #upgradedAt} it has. */
+    /**
+     * For the first timeline after pg_upgrade: the old system's last one, whose commits up to {@link #upgradedAt} it
+     * has.
+     */
     private @Nullable Branch upgradedFrom;
 
     private long upgradedAt;
@@ -56,7 +59,7 @@ final class Branch {
         commits[commitCount++] = end;
     }
 
-    /** How many commits in the past of this one end after {@code from}, up to {@code to}. */
+    /** How many commits in this branch's history end after {@code from} and up to {@code to}. */
     long commitsBetween(long from, long to) {
         var own = Arrays.stream(commits, 0, commitCount)
                 .filter(end -> from < end && end <= to)
@@ -69,7 +72,7 @@ final class Branch {
         return parent != null && parent.timeline.equals(timeline) ? parent.origin() : this;
     }
 
-    /** The one on the way to this that WAL ending at {@code lsn} was written on. */
+    /** The ancestor, or this branch, on which the WAL that ends at {@code lsn} was written. */
     Branch at(long lsn) {
         var branch = this;
         while (branch.parent != null && lsn <= branch.forkedAt) {
@@ -78,14 +81,14 @@ final class Branch {
         return branch;
     }
 
-    /** Whether WAL of {@code other} that ends at {@code lsn} is part of the past of this one. */
+    /** Whether the WAL of {@code other} up to {@code lsn} is part of this branch's history. */
     boolean passesThrough(Branch other, long lsn) {
         return lsn <= leftAt(other);
     }
 
     /**
-     * Whether PostgreSQL, which compares numbers, takes WAL of {@code other} from {@code lsn} on for a part of this one's past although it is
-     * of another fork.
+     * Whether PostgreSQL, which compares only timeline IDs, mistakes the WAL of {@code other} at {@code lsn} for part
+     * of this branch's history.
      */
     boolean isMistakenFor(Branch other, long lsn) {
         var limit = Long.MAX_VALUE;
@@ -98,7 +101,10 @@ final class Branch {
         return false;
     }
 
-    /** Where this one's past left {@code other}; -1 when it never was there, no limit when it still is. */
+    /**
+     * Where this branch's history forked from {@code other}; -1 if that is no ancestor, and the maximum for this branch
+     * itself.
+     */
     long leftAt(Branch other) {
         var limit = Long.MAX_VALUE;
         for (var branch = this; branch != null; branch = branch.parent) {
@@ -110,7 +116,7 @@ final class Branch {
         return -1;
     }
 
-    /** Up to where this one's past and a server's on {@code other} with WAL up to {@code end} are the same. */
+    /** The end of the WAL that this branch shares with a server on {@code other} whose WAL ends at {@code end}. */
     long commonWith(Branch other, long end) {
         var limit = end;
         for (var branch = other; branch != null; branch = branch.parent) {
@@ -123,7 +129,7 @@ final class Branch {
         return 0;
     }
 
-    /** As history files tell it. */
+    /** Its timeline history file. */
     TimelineHistory history() {
         var known = history;
         if (known == null) {

@@ -6,7 +6,7 @@ import io.matriarch.simulator.history.Happening;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The agent's small transactions: they take the way of every commit. */
+/** The agent's heartbeat writes, which are committed like any other transaction. */
 final class Canaries {
 
     static final int BYTES = 96;

@@ -8,7 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The writes of a primary: into WAL, flushed in groups, and acknowledged when the rule is satisfied. */
+/**
+ * The writes of a primary: inserted into WAL, flushed in groups, and acknowledged when the {@link SyncRule} is
+ * satisfied.
+ */
 final class Commits {
 
     private static final long ALIGNMENT_BYTES = 8;
@@ -34,7 +37,7 @@ final class Commits {
         this.server = server;
     }
 
-    /** {@code counted}: it waits for standbys where the rule says so. */
+    /** {@code counted}: it waits for synchronous standbys, if there are any. */
     private record Commit(long end, boolean counted, long sinceNanos, Consumer<WriteAnswer> answer) {}
 
     private record Waiting(int bytes, boolean counted, Consumer<WriteAnswer> answer) {}
@@ -71,18 +74,18 @@ final class Commits {
         flush();
     }
 
-    /** A commit that was foreseen and is in WAL already. */
+    /** Takes over a fast-path commit that is already in WAL. */
     void resume(long end, Consumer<WriteAnswer> answer) {
         unflushed.add(new Commit(end, true, server.machine.now(), answer));
     }
 
-    /** The flush that was foreseen. */
+    /** Takes over the fast path's flush in progress. */
     void resumeFlush(long target, long leftNanos) {
         flushing = true;
         server.after(leftNanos, () -> flushedUpTo(target));
     }
 
-    /** A write has come that nobody takes up yet: the processes do not get to run. */
+    /** Queues a write while the server's processes are stopped. */
     private void waits(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
         waiting.add(new Waiting(bytes, counted, answer));
     }
@@ -93,14 +96,14 @@ final class Commits {
         }
     }
 
-    /** WAL that nobody waits for. */
+    /** Writes WAL that no client waits for. */
     void log(long bytes) {
         server.foresight.makeWay();
         insert(server.data(), bytes);
         flush();
     }
 
-    /** Returns where it ends. Clients write more than a heartbeat does. */
+    /** Returns its end LSN. A write larger than a heartbeat counts as a client's commit. */
     static long insertCommit(Data data, long bytes) {
         var end = insert(data, bytes);
         if (bytes > Canaries.BYTES) {
@@ -151,7 +154,7 @@ final class Commits {
         }
     }
 
-    /** Writes a record, and it and all before it is flushed at once. */
+    /** Writes a record, and flushes all WAL at once. */
     void flushAllAnd(long bytes) {
         server.foresight.makeWay();
         var data = server.data();
@@ -190,7 +193,7 @@ final class Commits {
         return rule.equals(other);
     }
 
-    /** Whether nothing is being flushed, and commits wait for nobody. */
+    /** Whether no flush is in progress and replication is asynchronous. */
     boolean isUndisturbed() {
         return !flushing && rule instanceof SyncRule.Off;
     }
@@ -199,7 +202,7 @@ final class Commits {
         return !(rule instanceof SyncRule.Off);
     }
 
-    /** Commits that wait are judged by it too. */
+    /** Sets the rule, which also applies to waiting commits. */
     void follow(SyncRule fresh) {
         server.foresight.spoil();
         rule = fresh;
@@ -209,7 +212,7 @@ final class Commits {
         acknowledge();
     }
 
-    /** While it is late it reads no new rule and completes no checkpoint. */
+    /** A late checkpointer reads no new rule and completes no checkpoint. */
     void delayCheckpointer(boolean late) {
         checkpointerIsLate = late;
         follow(rule);
@@ -227,7 +230,7 @@ final class Commits {
         return rule;
     }
 
-    /** Standbys have more, or others are there. */
+    /** Releases the commits that enough standbys have confirmed. */
     void acknowledge() {
         if (!unreplicated.isEmpty()) {
             release(rule instanceof SyncRule.Off ? Long.MAX_VALUE : server.senders.acknowledged(rule));
@@ -235,8 +238,8 @@ final class Commits {
     }
 
     /**
-     * The WAL sender of {@code standby} handles an answer, and knows only an earlier rule: how many have to acknowledge is its own
-     * knowledge, and who counts is what each sender has noted for all to see.
+     * The WAL sender of {@code standby} handles a reply under an earlier rule. It uses its own required count, but the
+     * shared state of all senders says which standbys are synchronous.
      */
     void acknowledgeBy(SyncRule earlier, String standby) {
         if (!unreplicated.isEmpty()
@@ -268,9 +271,9 @@ final class Commits {
         }
     }
 
-    // The end
+    // Exit
 
-    /** Those who wait are sent away; what they wrote goes on. */
+    /** Breaks the connections of waiting clients. Their commits stay in WAL. */
     void breakAll(String why) {
         noteLongestWait();
         var broken = new ArrayDeque<>(unreplicated);
@@ -280,7 +283,7 @@ final class Commits {
         broken.forEach(commit -> commit.answer().accept(new WriteAnswer.Broken(why)));
     }
 
-    /** No process is left that would answer; {@code told}: the machine is, and resets their connections. */
+    /** The server has exited. {@code told}: the machine is up and resets the connections. */
     void serverEnded(boolean told) {
         if (told) {
             breakAll("server closed the connection unexpectedly");

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The agent's works that replace what is in the data directory, wholly or in part. */
+/** The agent's work that replaces or deletes the data directory. */
 final class Copies {
 
     private static final long COPIED_BYTES = 40L << 20;
@@ -61,9 +61,7 @@ final class Copies {
                 }));
     }
 
-    /**
-     * @param keeps from whom it will stream, which keeps the WAL for that
-     */
+    /** @param keeps the server that it will stream from, whose slot retains the WAL */
     private void cloneFrom(
             Server source, Server keeps, Upstream leader, Consumer<Progress> progress, Consumer<WorkResult> ended) {
         var there = disk.data();
@@ -143,7 +141,7 @@ final class Copies {
         });
     }
 
-    /** The marker is there from now on; crash recovery comes first. */
+    /** From here on an interruption leaves the data directory unusable. Crash recovery runs first. */
     private void recover(Upstream leader, Consumer<WorkResult> done) {
         agent.ifInterrupted(this::spoil);
         var data = disk.data();
@@ -193,7 +191,7 @@ final class Copies {
         });
     }
 
-    /** From here on what was there before is gone. */
+    /** From here on the diverged WAL is lost. */
     private void copyChanged(Data data, Server source, long takes, Consumer<WorkResult> ended) {
         var common = source.data().branch.commonWith(data.branch, data.written);
         agent.machine.history.note(new Happening.WalDiscarded(

@@ -6,7 +6,7 @@ import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** For which standbys a server waits: told to its configuration, and to its processes when it runs. */
+/** Sets {@code synchronous_standby_names} in the configuration, and reloads a running server. */
 final class Counting {
 
     private static final long FILE_NANOS = 3_000_000;
@@ -23,7 +23,7 @@ final class Counting {
         this.lifecycle = lifecycle;
     }
 
-    /** @param first whether commits may have waited for nobody until now */
+    /** @param first whether commits may have been asynchronous until now */
     void count(SyncRule rule, boolean first, Consumer<WorkResult> done) {
         agent.after(FILE_NANOS, () -> {
             if (agent.disk.data() == null || agent.machine.diskIsFull()) {

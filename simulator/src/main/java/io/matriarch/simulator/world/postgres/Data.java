@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A whole data directory. Positions are in bytes: inserted into the buffers of a primary, written to the operating system, flushed
- * to the disk; on a standby all that it has received.
+ * An intact data directory. Its WAL positions are in bytes: inserted into a primary's buffers, written to the operating
+ * system, and flushed to disk. On a standby all three are what it has received.
  */
 final class Data {
 
@@ -31,7 +31,7 @@ final class Data {
     long flushed;
     /** Where recovery would begin. */
     long redo;
-    /** How much longer recovery takes than for what clients write: somebody has loaded tables. */
+    /** Additional recovery time after a bulk load. */
     long recoveryNanos;
     /** The oldest WAL that is still there. */
     long oldest;
@@ -44,9 +44,9 @@ final class Data {
     /** Whether the replication role exists, which a primary creates when it converges. */
     boolean replicator;
 
-    /** As in pg_control: that of the last checkpoint, which is all that pg_rewind looks at. */
+    /** The timeline of the last checkpoint in pg_control, which is all that pg_rewind compares. */
     Timeline checkpointTimeline;
-    /** The newest of which a history file is known. */
+    /** The newest timeline whose history file it has. */
     Timeline newest;
 
     /** The highest number that has an empty history file for the next promotion to skip; 0 for none. */
@@ -69,7 +69,7 @@ final class Data {
         return data;
     }
 
-    /** Of a system that has nothing to do with the cluster: of a standby or a primary, with more WAL than a trial writes. */
+    /** The directory of a standby or primary of an unrelated system, which may have more WAL than a trial writes. */
     static Data ofAnother(RandomGenerator random) {
         var data = initialized(newSystem(random), InstanceId.parse("another-1"));
         data.endAt(FIRST_END + random.nextLong(1L << 30));
@@ -84,7 +84,7 @@ final class Data {
         return new SystemIdentifier(Long.toString(random.nextLong() >>> 1));
     }
 
-    /** A copy of a running server that has {@code end} by now; its slots are not copied. */
+    /** A base backup of a running server up to {@code end}, without its slots. */
     static Data copyOf(Data source, long redo, long end) {
         var data = new Data(source.system, source.branch.at(end), end, new Slots());
         data.standby = true;
@@ -135,7 +135,7 @@ final class Data {
         return faults.empty || written < faults.mark;
     }
 
-    /** Recovery has ended there, or the rest is gone. */
+    /** Cuts the WAL off at {@code end}. */
     void truncate(long end) {
         faults.lostUpTo = Math.max(faults.lostUpTo, written);
         endAt(end);
@@ -162,7 +162,7 @@ final class Data {
         slots.loseBelow(oldest);
     }
 
-    /** The first byte after {@code end} is gone, and all before it, whoever may need them; but for what recovery would need. */
+    /** Removes the WAL up to the first byte after {@code end}, regardless of slots, unless recovery needs it. */
     void removeWalAfter(long end) {
         if (redo > end) {
             oldest = Math.max(oldest, end + 1);
@@ -170,7 +170,7 @@ final class Data {
         }
     }
 
-    /** Its history file has come. A promotion takes a number that nobody is known to have. */
+    /** It has received that timeline's history file. A promotion takes a higher ID. */
     void knowsOf(Timeline other) {
         newest = newest.compareTo(other) < 0 ? other : newest;
     }
@@ -183,7 +183,7 @@ final class Data {
         placeholder = 0;
     }
 
-    /** It was promoted, and has forked off. */
+    /** Starts a new timeline, as a promotion does. */
     void fork(InstanceId by) {
         newest = new Timeline(Math.max(newest.value(), placeholder) + 1);
         if (faults.replayEndsAt < flushed) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What lies where the data directory belongs, and beside it. */
+/** The volume with the data directory, and the replaced directories beside it. */
 final class Disk {
 
     private final List<Data> replaced = new ArrayList<>();
@@ -13,14 +13,14 @@ final class Disk {
     private @Nullable String unusable;
     private SyncRule waitsFor = new SyncRule.Off();
 
-    /** What lies there while another volume is mounted. */
+    /** Its own contents while another volume is mounted. */
     private @Nullable Disk own;
 
     /** What the next initdb restores instead, as in a cluster with {@code pg_pitr}. */
     @Nullable
     Data origin;
 
-    /** The whole data directory; null when there is none, or it is not whole. */
+    /** The data directory; null if it is missing or unusable. */
     @Nullable
     Data data() {
         return data;
@@ -38,9 +38,9 @@ final class Disk {
     }
 
     /**
-     * Puts a directory in the place of what was there. A whole one is kept until it is discarded, what is not whole for ever.
+     * Replaces the data directory. An intact one is kept until it is discarded.
      *
-     * @return whether there was something
+     * @return whether there was a directory
      */
     boolean replaceBy(Data fresh) {
         var hadSomething = !isAbsent();
@@ -52,12 +52,12 @@ final class Disk {
         return hadSomething;
     }
 
-    /** A rewind has put other files in it; what it had before is not kept. */
+    /** Replaces the files without keeping the old ones, as a rewind does. */
     void rewoundTo(Data fresh) {
         data = fresh;
     }
 
-    /** For which standbys commits wait, by the configuration in it. */
+    /** The {@code synchronous_standby_names} of its configuration. */
     SyncRule waitsFor() {
         return waitsFor;
     }
@@ -66,7 +66,7 @@ final class Disk {
         waitsFor = rule;
     }
 
-    /** It is no whole data directory any more. */
+    /** Makes the data directory unusable. */
     void spoil(String why) {
         data = null;
         unusable = why;
@@ -114,7 +114,7 @@ final class Disk {
         unusable = null;
     }
 
-    /** Renames the data directory, if there is a whole one; the caller keeps it. */
+    /** Renames the data directory, if it is intact; the caller keeps it. */
     @Nullable
     Data takeAway() {
         var taken = data;

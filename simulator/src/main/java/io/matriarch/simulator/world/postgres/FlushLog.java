@@ -2,7 +2,7 @@ package io.matriarch.simulator.world.postgres;
 
 import java.util.Arrays;
 
-/** How far WAL was flushed when, for as long as a message to a standby may be on its way. */
+/** The recent flush positions with their times, for as long as a message to a standby can be in transit. */
 final class FlushLog {
 
     private static final long REMEMBERED_NANOS = 20_000_000_000L;
@@ -11,7 +11,7 @@ final class FlushLog {
     private long[] ends = new long[64];
     private int size;
 
-    /** From {@code nowNanos} on, all up to {@code end} is flushed. */
+    /** Records that WAL is flushed up to {@code end} from {@code nowNanos} on. */
     void add(long nowNanos, long end) {
         if (size == times.length) {
             makeRoom(nowNanos - REMEMBERED_NANOS);
@@ -20,25 +20,25 @@ final class FlushLog {
         ends[size++] = end;
     }
 
-    /** Begins anew, as with other WAL. */
+    /** Forgets all entries, as when the WAL is replaced. */
     void restart(long nowNanos, long end) {
         size = 0;
         add(nowNanos, end);
     }
 
-    /** What was flushed then; the oldest that is remembered when that was before all of it. */
+    /** The flush position at that time; the oldest known one for an earlier time. */
     long at(long nanos) {
         var index = indexAt(nanos);
         return index >= 0 ? ends[index] : size > 0 ? ends[0] : 0;
     }
 
-    /** When the last flush before that moment was; the oldest that is remembered when there was none. */
+    /** The time of the last flush before that moment; the oldest known one if there was none. */
     long lastBefore(long nanos) {
         var index = indexAt(nanos);
         return index >= 0 ? times[index] : size > 0 ? times[0] : 0;
     }
 
-    /** The moments asked for are nearly always near the end. */
+    /** Searches backwards, because most queries are for recent times. */
     private int indexAt(long nanos) {
         var index = size - 1;
         while (index >= 0 && times[index] > nanos) {

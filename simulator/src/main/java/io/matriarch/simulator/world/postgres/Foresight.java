@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Writes of clients to a primary with which nothing is wrong. Once one is sent, nothing about it is open but the moments at which it
- * arrives and is flushed: so neither is a thing in the queue. They are made up for, in their order and as of their moments, when
- * somebody looks at the server; and as soon as anything comes between, what is left of them takes the way of every write.
+ * The fast path for writes to a healthy primary in async mode. Their arrival and flush times are known when they are
+ * sent, so they need no scheduled events. They are applied in order when the server's state is next read. Any
+ * disturbance moves the remaining ones to the normal path.
  */
 final class Foresight {
 
@@ -33,14 +33,14 @@ final class Foresight {
     }
 
     private final Server server;
-    /** By when they arrive. */
+    /** In the order of arrival. */
     private final List<Write> coming = new ArrayList<>();
     /** They have arrived, and are being flushed or wait for the next flush. */
     private final List<Write> inserted = new ArrayList<>();
 
     private long flushedAtNanos = NEVER;
     private long flushedUpTo;
-    /** When the next of all this happens. */
+    /** The time of the next arrival or flush. */
     private long dueNanos = NEVER;
 
     Foresight(Server server) {
@@ -48,10 +48,10 @@ final class Foresight {
     }
 
     /**
-     * Takes a write that is on its way, when nothing speaks against that.
+     * Accepts a write in transit, if the server is undisturbed.
      *
-     * @param answer for the answer, should something come between
-     * @return when it will be committed if nothing does; negative when it has to be sent as usual
+     * @param answer receives the answer if the write falls back to the normal path
+     * @return when it will be committed; negative if it has to take the normal path
      */
     long foresee(long arrivesNanos, int bytes, ForeseenWrite client, Consumer<WriteAnswer> answer) {
         if (!server.takesWritesUndisturbed()) {
@@ -67,7 +67,7 @@ final class Foresight {
         return arrivesNanos + flushNanos;
     }
 
-    /** Makes up for what has happened by now. */
+    /** Applies the arrivals and flushes up to now. */
     void settle() {
         var now = server.machine.now();
         while (dueNanos <= now) {
@@ -114,7 +114,7 @@ final class Foresight {
         }
     }
 
-    /** A write should be committed by now. If it is not, more came at once than were foreseen. */
+    /** A write should be committed by now. If concurrent writes have delayed it, all fall back to the normal path. */
     void conclude(ForeseenWrite client) {
         settle();
         for (var i = 0; i < inserted.size(); i++) {
@@ -125,7 +125,7 @@ final class Foresight {
         }
     }
 
-    /** Other WAL is about to be written: a flush under way is one of many from now on. */
+    /** Called before other WAL is written, which has to share a flush in progress. */
     void makeWay() {
         settle();
         if (!inserted.isEmpty()) {
@@ -133,14 +133,14 @@ final class Foresight {
         }
     }
 
-    /** Until then the disk is busy with something that was not foreseen. */
+    /** Another flush keeps the disk busy until then. */
     void makeWayUntil(long nanos) {
         if (dueNanos <= nanos) {
             spoil();
         }
     }
 
-    /** Something comes between, or may. */
+    /** Moves all pending writes to the normal path. */
     void spoil() {
         settle();
         if (dueNanos == NEVER) {

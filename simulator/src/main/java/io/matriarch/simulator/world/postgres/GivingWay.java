@@ -5,7 +5,10 @@ import io.matriarch.agent.WorkResult;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import java.util.function.Consumer;
 
-/** Ends a leader for a standby that takes over, as soon as that one has everything; where it does not get there, by a shutdown. */
+/**
+ * Stops a primary in a switchover: kills it once the successor has all its WAL, or shuts it down if that takes too
+ * long.
+ */
 final class GivingWay {
 
     private static final long SHIPPING_NANOS = 1_000_000_000L;

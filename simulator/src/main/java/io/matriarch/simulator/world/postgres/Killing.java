@@ -3,16 +3,16 @@ package io.matriarch.simulator.world.postgres;
 import io.matriarch.agent.WorkResult;
 import java.util.function.Consumer;
 
-/** Ends every process of a server and waits until none is left. */
+/** Kills all processes of a server and waits until none is left. */
 final class Killing {
 
     /** How long an agent waits for the last one. */
     private static final long PATIENCE_NANOS = 10_000_000_000L;
-    /** How long the fence looks for one that can still be killed. */
+    /** How long fencing over SSH waits for the last one. */
     static final long STRIKE_NANOS = 2_000_000_000L;
 
     private static final long BETWEEN_LOOKS_NANOS = 20_000_000L;
-    /** Of a kill that finds nothing. */
+    /** The duration of a kill that finds no process. */
     private static final long SEARCH_NANOS = 5_000_000L;
 
     private Killing() {}
@@ -21,7 +21,7 @@ final class Killing {
         begin(agent, PATIENCE_NANOS, done);
     }
 
-    /** It goes on when who ordered it is gone; {@code done} is called all the same. */
+    /** The kill continues, and calls {@code done}, even if the agent exits. */
     static void begin(AgentSide agent, long patienceNanos, Consumer<WorkResult> done) {
         agent.kills++;
         var machine = agent.machine;

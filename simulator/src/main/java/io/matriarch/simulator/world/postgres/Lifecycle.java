@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The agent's works on the server itself: to start, promote, stop and configure it. */
+/** The agent's work on the server itself: start, promotion and configuration. */
 final class Lifecycle {
 
     private static final long LAUNCH_NANOS = 8_000_000;
@@ -118,7 +118,7 @@ final class Lifecycle {
         }
     }
 
-    /** A server that outlived its agent is watched by the next. */
+    /** A new agent watches the server that its predecessor has left running. */
     void adopt(Consumer<WorkResult> done) {
         agent.after(FILE_NANOS, () -> {
             agent.answered = server.isRunning();
@@ -149,14 +149,17 @@ final class Lifecycle {
         });
     }
 
-    /** A standby of one that counts acknowledgements is told to wait for ever, should it come to lead before it is told by whom to count. */
+    /**
+     * In quorum mode a standby's commits are set to wait indefinitely, in case it is promoted before it gets its
+     * synchronous standbys.
+     */
     private void toldToFollow(Upstream leader) {
         var rule = leader.epoch().isPresent() ? SyncRule.forEver() : new SyncRule.Off();
         agent.disk.waitFor(rule);
         server.commits.follow(rule);
     }
 
-    /** Its WAL receiver is told to go, and does when it gets to run and the disk lets it. */
+    /** Stops the WAL receiver, which exits once it gets CPU time and its fsync returns. */
     void detach(ServerSettings settings, Consumer<WorkResult> done) {
         agent.after(FILE_NANOS, () -> {
             var data = agent.disk.data();
@@ -207,7 +210,7 @@ final class Lifecycle {
         }
     }
 
-    /** Waits until the server accepts writes, has ended, or the patience has. */
+    /** Waits until the server accepts writes, exits, or the timeout passes. */
     private final class Promotion {
         private static final long BETWEEN_LOOKS_NANOS = 5_000_000;
 
@@ -240,9 +243,9 @@ final class Lifecycle {
         }
     }
 
-    // What a primary is asked by SQL
+    // SQL statements
 
-    /** Why the server takes no statement now; empty when it does. */
+    /** Why the server refuses statements; empty if it accepts them. */
     private Optional<String> refusal() {
         return switch (server.phase()) {
             case DOWN -> Optional.of("Connection refused");
@@ -253,7 +256,7 @@ final class Lifecycle {
         };
     }
 
-    /** Tries as long as the server is hung. */
+    /** Runs a statement, retrying while the server is hung. */
     void ask(long patienceNanos, String tooLong, Consumer<WorkResult> done, Runnable then) {
         if (server.isRunning() && server.isHung()) {
             var pause = Math.min(patienceNanos, 20_000_000);
@@ -312,7 +315,7 @@ final class Lifecycle {
         });
     }
 
-    /** A slot for every other member; those of ours that nobody needs go. A standby gets no roles. */
+    /** Creates a slot for every other member and drops the cluster's unneeded ones. Only a primary creates roles. */
     void converge(ServerSettings settings) {
         server.settle();
         var data = server.data();

@@ -26,7 +26,7 @@ record LyingDisk(Server server) {
         server.receiver.stopIfStuck();
     }
 
-    /** On a host that is down. */
+    /** Loses the end of the WAL, or all of it. The host has to be down. */
     void lose(boolean all) {
         var data = server.disk.data();
         if (data == null || data.flushed <= data.redo + 1) {
@@ -38,7 +38,7 @@ record LyingDisk(Server server) {
         note(data, data.flushed, had, !data.hasLostItsEnd());
     }
 
-    /** The result puts the files back, on a host that is down. */
+    /** The result restores the files, and needs the host to be down. */
     Runnable snapshot() {
         server.settle();
         var then = server.disk.data();

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine below a server, and the timers of everything that runs on it. While it is stalled no timer runs; afterwards each
- * goes on with what was left of it.
+ * The machine of a server, with the timers of its processes. A stall suspends all timers, which then continue with
+ * their remaining time.
  */
 final class Machine {
 
@@ -57,7 +57,7 @@ final class Machine {
         return time.nowNanos();
     }
 
-    /** By its own clock, which stands still while it is stalled. */
+    /** The time on its own clock, which stops during a stall. */
     long localNanos() {
         return (stalled ? stalledSinceNanos : time.nowNanos()) - stalledNanos;
     }
@@ -66,7 +66,7 @@ final class Machine {
         return delay.drawNanos(random);
     }
 
-    /** Between none and all of it, each as likely. */
+    /** A uniformly distributed time from 0 to {@code nanos}. */
     long upTo(long nanos) {
         return (long) (random.nextDouble() * nanos);
     }
@@ -111,7 +111,7 @@ final class Machine {
         diskFull = on;
     }
 
-    /** Lets it happen so much later, unless the machine is gone by then. */
+    /** Schedules a step, which is dropped if the machine crashes first. */
     Ticket after(long delayNanos, Runnable what) {
         var timer = new Timer(Math.max(0, delayNanos), what);
         timer.index = timers.size();
@@ -141,7 +141,7 @@ final class Machine {
         }
     }
 
-    /** The machine is gone, and with it all that was going to happen on it. */
+    /** Crashes the machine and drops all its timers. */
     void crash() {
         for (var i = 0; i < timers.size(); i++) {
             timers.get(i).drop();

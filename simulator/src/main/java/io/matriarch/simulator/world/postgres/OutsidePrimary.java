@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The primary of others, somewhere else, of which a whole cluster is a standby. Its clients write all the time, and whoever cares for it has it
- * running again soon after its host is back. What happens there is no part of the history of a trial, since nobody here is judged by it.
+ * The external upstream of a standby cluster. Its clients write all the time, and it is restarted soon after its host
+ * is back. Its events are not part of the trial's history, because no checker judges it.
  */
 public final class OutsidePrimary {
 
@@ -31,7 +31,7 @@ public final class OutsidePrimary {
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(100);
     private static final int BYTES = 200;
 
-    /** Of the last second of writes, half. */
+    /** The bytes that a lagging replacement lacks: half a second of writes. */
     private static final int LACKING = 1_000;
 
     private final VirtualTime time;
@@ -46,7 +46,7 @@ public final class OutsidePrimary {
             new TreeMap<>());
     private boolean ready;
 
-    /** One that {@link #start} has yet to make. */
+    /** It has no data until {@link #start}. */
     public OutsidePrimary(VirtualTime time, Chance chance, Calibration calibration, Network network, Peers peers) {
         this.time = time;
         postgres = new VirtualPostgres(
@@ -67,12 +67,12 @@ public final class OutsidePrimary {
         return Place.of(SELF);
     }
 
-    /** Whether it was made, and lets others copy it. */
+    /** Whether it is initialized and can be cloned. */
     public boolean isReady() {
         return ready;
     }
 
-    /** Makes it, and lets its clients begin to write. */
+    /** Initializes and starts it, and its clients begin to write. */
     public void start() {
         work(
                 new ServerWork.Initialize(),
@@ -84,18 +84,20 @@ public final class OutsidePrimary {
                         })));
     }
 
-    /** Its host is gone. */
     public void crash() {
         postgres.hostCrashed(false);
     }
 
-    /** Its host is back, and it runs as soon as somebody has seen to that. */
+    /** Boots its host and starts the server. */
     public void boot() {
         postgres.hostBooted();
         run();
     }
 
-    /** Another primary is at its address a moment later, on the next timeline. What that one lacks, standbys of the last may have. */
+    /**
+     * Replaces it with a primary on the next timeline, at the same address. With {@code behind}, that lacks WAL which
+     * standbys may have.
+     */
     public void failOver(boolean behind) {
         var server = postgres.server();
         if (!server.isWritable()) {

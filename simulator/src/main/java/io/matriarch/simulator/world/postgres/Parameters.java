@@ -13,10 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The settings of a server that matter here, with the values that its agent configures unless others are declared.
+ * The server parameters that the simulation uses, with the agent's defaults unless others are declared.
  *
- * @param sharedBuffers stands for all that is read at the start only
- * @param mark of the declaration
+ * @param sharedBuffers stands for all parameters that need a restart
+ * @param mark the digest of the declaration
  * @param site what a server of one of two sites shows to the other
  */
 record Parameters(
@@ -73,7 +73,7 @@ record Parameters(
                 SitePair.of(settings).map(_ -> SiteRecord.of(settings)));
     }
 
-    /** What a server says that was started with these and has read {@code others} since. */
+    /** The report of a server that was started with these parameters and has since reloaded {@code others}. */
     ParameterReport seenWith(Parameters others) {
         var pending = new TreeMap<String, String>();
         if (!sharedBuffers.equals(others.sharedBuffers)) {

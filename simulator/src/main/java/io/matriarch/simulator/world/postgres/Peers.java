@@ -3,10 +3,10 @@ package io.matriarch.simulator.world.postgres;
 import io.matriarch.protocol.id.NodeAddress;
 import java.util.Optional;
 
-/** Which server lives at an address. */
+/** Finds the server at an address. */
 @FunctionalInterface
 public interface Peers {
 
-    /** The one there, running or not; empty when there is no such machine. */
+    /** The server, running or not; empty if no machine has the address. */
     Optional<VirtualPostgres> at(NodeAddress address);
 }

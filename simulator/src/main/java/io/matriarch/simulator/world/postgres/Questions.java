@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What an agent asks a leader over the network, and what follows from it for its own data directory. */
+/** An agent's queries to other servers, and the comparison of their WAL with its own. */
 final class Questions {
 
     /** How long it waits for an answer. */
@@ -24,15 +24,14 @@ final class Questions {
         this.peers = peers;
     }
 
-    /** What comes of a question. */
+    /** The result of a query. */
     sealed interface Answer {
-        /** It answers. */
         record Value(Server leader) implements Answer {}
 
         record None(String why) implements Answer {}
     }
 
-    /** Connects as the replication role and asks for its past. */
+    /** Connects as the replication role and asks for the timeline history. */
     void ask(Upstream leader, Consumer<Answer> then) {
         var machine = agent.machine;
         var found = peers.at(leader.address()).map(VirtualPostgres::server);
@@ -55,7 +54,7 @@ final class Questions {
         });
     }
 
-    /** The answer is as old as its way back. */
+    /** The answer describes the server as it was when it replied. */
     void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) {
         var machine = agent.machine;
         peers.at(target)
@@ -86,7 +85,7 @@ final class Questions {
                 Optional.empty());
     }
 
-    /** Whether what is said reaches it and comes back. */
+    /** Whether it responds and the network passes in both directions. */
     boolean isHeard(Server peer) {
         return peer.machine.isUp()
                 && !peer.machine.isStalled()
@@ -155,7 +154,7 @@ final class Questions {
         };
     }
 
-    /** Whether a comparison of the WAL before a position finds it the same; what is not there any more is not compared. */
+    /** Whether the WAL just before {@code end} is the same on both. WAL that has been removed is not compared. */
     private static boolean isSame(Data ours, Data theirs, long end) {
         return end - 1 < Math.max(ours.oldest, theirs.oldest) || theirs.branch.passesThrough(ours.branch.at(end), end);
     }
@@ -186,7 +185,7 @@ final class Questions {
         return fit;
     }
 
-    /** By histories, and by the WAL itself. */
+    /** Compares the timeline histories, and the WAL itself. */
     static Fit compare(Data ours, Server peer) {
         var our = past(ours);
         var their = past(peer);

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.world.postgres;
 
-/** How far a standby has applied what it has received: at once when it keeps up, at a bounded speed when it was held back. */
+/** How far a standby has replayed its WAL: at once when it keeps up, at a bounded speed after a pause. */
 final class Replay {
 
     /** 100 MB a second. */
@@ -10,7 +10,7 @@ final class Replay {
     private long sinceNanos;
     private boolean paused;
 
-    /** Everything up to there is applied now. */
+    /** Everything up to {@code position} has been replayed. */
     void startAt(long position, long nowNanos) {
         base = position;
         sinceNanos = nowNanos;
@@ -32,7 +32,7 @@ final class Replay {
         return paused;
     }
 
-    /** How long it takes to apply so much. */
+    /** How long it takes to replay so many bytes. */
     static long nanosFor(long bytes) {
         return (long) (Math.max(0, bytes) / BYTES_PER_NANO);
     }

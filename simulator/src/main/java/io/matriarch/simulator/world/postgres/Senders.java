@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The WAL senders of a server: everyone who streams from it, as far as it knows. */
+/** The WAL senders of a server, one for each standby that it believes to be connected. */
 final class Senders {
 
     private final Server server;
     private final List<WalStream> all = new ArrayList<>();
-    /** Whose standbys do not know yet that this end of them is gone. */
+    /** Streams whose standbys have not yet noticed that this host crashed. */
     private final List<WalStream> orphans = new ArrayList<>();
 
     private @Nullable Runnable whenDrained;
@@ -58,14 +58,14 @@ final class Senders {
         }
     }
 
-    /** Something has been flushed that standbys have to acknowledge. */
+    /** Called after a flush that standbys have to acknowledge. */
     void awaitAcknowledgement() {
         for (var i = 0; i < all.size(); i++) {
             all.get(i).expectAcknowledgement(server.commits::acknowledge);
         }
     }
 
-    /** One of them flows again after a while in which it did not. */
+    /** Called when an interrupted stream flows again. */
     void flowsAgain() {
         if (server.commits.isSynchronous()) {
             awaitAcknowledgement();
@@ -86,7 +86,7 @@ final class Senders {
         return rule.acknowledged(names, acked);
     }
 
-    /** Ends each sender once its standby has everything, and says when none is left. */
+    /** Ends each sender once its standby has all WAL, and calls {@code then} after the last. */
     void drain(Runnable then) {
         whenDrained = then;
         if (all.isEmpty()) {
@@ -110,14 +110,14 @@ final class Senders {
         }
     }
 
-    /** Ends them as they are. */
+    /** Ends all senders at once. */
     void endAll(String why) {
         for (var stream : List.copyOf(all)) {
             stream.closeUp(why);
         }
     }
 
-    /** {@code told}: the machine is still there to tell the standbys. */
+    /** {@code told}: the machine is up and closes the connections. */
     void serverEnded(boolean told) {
         whenDrained = null;
         for (var stream : List.copyOf(all)) {
@@ -130,7 +130,7 @@ final class Senders {
         }
     }
 
-    /** The machine is there again, and resets what standbys send on connections from before. */
+    /** After a reboot, resets the connections that standbys still have. */
     void meetClosedEnds() {
         for (var orphan : List.copyOf(orphans)) {
             orphan.flowChanged();

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The agent's stop of a server: fast, then immediately, then by force. As in production, a standby that does not take its WAL is
- * left behind once another has taken all of it.
+ * The agent's stop of a server: fast, then immediate, then SIGKILL. As in production, a standby that does not take its
+ * WAL is left behind once another has all of it.
  */
 final class Shutdown {
 

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** An agent's looks at its server: what it would read from processes, files and SQL within its patience. */
+/** The agent's health check: what it would read from processes, files and SQL within its timeout. */
 final class Sight {
 
     static final long PATIENCE_NANOS = 1_000_000_000L;
-    /** Of a look that only has to check that there is no process. */
+    /** The duration of a check that only confirms that no process runs. */
     private static final long GLANCE_NANOS = 2_000_000L;
 
     private static final Upstream NO_RECEIVER =
@@ -53,7 +53,7 @@ final class Sight {
         }
     }
 
-    /** By now it is known what the server says, or that it says nothing. */
+    /** Reports once the server has answered or timed out. */
     private void answerLate(Consumer<PostgresReport> done) {
         var server = agent.server;
         if (!server.isRunning()) {

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /** The physical replication slots of one data directory. */
 final class Slots {
 
-    /** From where on a slot keeps WAL by which nobody has streamed yet. */
+    /** The restart LSN of a slot that has never been used and reserves no WAL. */
     static final long NOTHING = Long.MAX_VALUE;
 
     private final List<Slot> all = new ArrayList<>();
 
-    /** One slot: from where on WAL is kept for it, and who streams by it. */
+    /** One slot, with its restart LSN and the stream that uses it. */
     static final class Slot {
         final String name;
         private long restart;
@@ -73,7 +73,7 @@ final class Slots {
         return all.stream().map(slot -> slot.name).sorted().toList();
     }
 
-    /** Those that keep WAL, or will from now on since somebody streams by them. */
+    /** The slots that retain WAL or are active. */
     List<String> keepingWal() {
         return all.stream()
                 .filter(Slot::keepsWal)
@@ -82,7 +82,7 @@ final class Slots {
                 .toList();
     }
 
-    /** Those that keep WAL for somebody who does not stream by them. */
+    /** The inactive slots that retain WAL. */
     List<String> keepingForTheAbsent() {
         return all.stream()
                 .filter(slot -> slot.keepsWal() && !slot.isActive())
@@ -92,8 +92,8 @@ final class Slots {
     }
 
     /**
-     * Makes one that keeps WAL from {@code restart} on, or {@link #NOTHING}; one that is there already, and in use or of use, stays as it
-     * is.
+     * Creates a slot that retains WAL from {@code restart}, or {@link #NOTHING}. An existing slot stays if it is active
+     * or serves the same purpose.
      */
     void create(String name, long restart) {
         var there = named(name);
@@ -104,7 +104,7 @@ final class Slots {
         }
     }
 
-    /** Makes it anew if it fell too far behind to keep anything. */
+    /** Recreates the slot if it has been invalidated. */
     void renewLost(String name, long restart) {
         var there = named(name);
         if (there != null && there.lost) {
@@ -116,7 +116,7 @@ final class Slots {
         all.removeIf(slot -> !slot.isActive() && unwanted.test(slot.name));
     }
 
-    /** From where on WAL has to be kept, beyond {@code limit} bytes before {@code end} for nobody. */
+    /** The oldest WAL that a slot needs, ignoring slots that are more than {@code limit} bytes behind {@code end}. */
     long oldestNeeded(long end, long limit) {
         var oldest = Long.MAX_VALUE;
         for (var i = 0; i < all.size(); i++) {
@@ -134,7 +134,7 @@ final class Slots {
         }
     }
 
-    /** No process is left that could stream by them. */
+    /** Makes all slots inactive when the server exits. */
     void releaseAll() {
         for (var i = 0; i < all.size(); i++) {
             all.get(i).stream = null;

@@ -37,7 +37,7 @@ public sealed interface SyncRule {
         }
     }
 
-    /** What a standby is configured with that follows a leader who counts acknowledgements. */
+    /** Matches no standby, so commits wait indefinitely. A standby in quorum mode is configured with it. */
     static SyncRule forEver() {
         return new Any(1, List.of("nobody"));
     }
@@ -68,7 +68,7 @@ public sealed interface SyncRule {
         };
     }
 
-    /** What those that stream and count have flushed, by priority. */
+    /** The flush positions of the listed standbys that stream, by priority. */
     private static long[] inOrder(List<String> standbys, List<String> streaming, long[] acked) {
         var found = new long[streaming.size()];
         var size = 0;

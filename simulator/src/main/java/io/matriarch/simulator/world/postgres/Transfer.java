@@ -3,11 +3,11 @@ package io.matriarch.simulator.world.postgres;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Files on their way from another server to this machine, for as long as both are there and reach each other. */
+/** A file transfer from another server, which needs both hosts to stay up and connected. */
 final class Transfer {
 
     private static final long STEP_NANOS = 100_000_000L;
-    /** Keepalives give up a connection after so long. */
+    /** TCP keepalives end a silent connection after this long. */
     private static final long KEEPALIVE_NANOS = 9_000_000_000L;
 
     private final AgentSide agent;
@@ -22,9 +22,9 @@ final class Transfer {
     private long unheardNanos;
 
     /**
-     * @param totalNanos how long it takes when nothing intervenes
-     * @param progress hears the part that is done, from 0 to 1, now and then
-     * @param ended hears why it failed; empty when all is there
+     * @param totalNanos its duration without a fault
+     * @param progress receives the completed part, from 0 to 1
+     * @param ended receives the reason of a failure; empty on success
      */
     Transfer(
             AgentSide agent,

@@ -130,7 +130,7 @@ record WalChecks(AgentSide agent, Questions questions) {
                 .filter(_ -> data.hasLostItsEnd() || data.readable() < data.written);
     }
 
-    /** Asks all at once; answers as soon as one is as wanted, all have answered, or the time is over. */
+    /** Queries all members at once, and completes at the first match, when all have answered, or at the timeout. */
     private void anyMember(List<Upstream> members, long nanos, Predicate<Server> wanted, Consumer<Boolean> done) {
         var open = new ArrayList<>(members);
         var over = new AtomicBoolean();

@@ -16,7 +16,7 @@ final class WalFaults {
     /** Whether not even the last checkpoint can be read. */
     boolean empty;
 
-    /** Where its WAL ended before the disk lost that end; 0 once it has it again. */
+    /** Where its WAL ended before the disk lost the end; 0 once it has that WAL again. */
     long lostUpTo;
 
     /** The agent's note of the last position that it has seen; 0 for none. */

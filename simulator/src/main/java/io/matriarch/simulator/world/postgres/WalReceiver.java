@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The side of a standby that fetches WAL: it connects to the upstream it is told, over and over until it can stream. */
+/** A standby's WAL receiver, which keeps connecting to its upstream until it streams. */
 final class WalReceiver {
 
     /** As in the connection string. */
@@ -43,24 +43,24 @@ final class WalReceiver {
         return stream;
     }
 
-    /** Whether there is a process: one that streams, or is just logging in. */
+    /** Whether a receiver process exists, streaming or logging in. */
     boolean isThere() {
         return stream != null || connecting;
     }
 
-    /** What was begun before comes to nothing. */
+    /** Starts a new attempt, which invalidates earlier ones. */
     private int begin() {
         connecting = false;
         attempt++;
         return attempt;
     }
 
-    /** Why it could not stream when it tried last; empty when it could. */
+    /** Why the last attempt failed; empty if it succeeded. */
     String obstacle() {
         return obstacle;
     }
 
-    /** Whom to stream from; null for nobody. A running receiver, or one that is just connecting, changes over at once. */
+    /** Sets the upstream, or null for none. A running or connecting receiver switches at once. */
     void follow(@Nullable Upstream other) {
         var same = Objects.equals(upstream, other);
         upstream = other;
@@ -73,7 +73,7 @@ final class WalReceiver {
         }
     }
 
-    /** Its agent gives or takes its password. */
+    /** The agent supplies or withdraws the replication password. */
     void gate(UnaryOperator<ReceiverGate> change) {
         gate = change.apply(gate);
     }
@@ -87,14 +87,13 @@ final class WalReceiver {
         connect();
     }
 
-    /** Fetches no more. */
     void stop(String why) {
         wanted = false;
         begin();
         disconnect(why, server.machine.isUp());
     }
 
-    /** It stays away although everything else works, or comes back. */
+    /** Keeps the receiver from connecting while on. */
     void breakDown(boolean on) {
         broken = on;
         if (on && stream != null) {
@@ -119,7 +118,7 @@ final class WalReceiver {
         return flushDelayNanos;
     }
 
-    /** The sender that serves it now stops, or the one that was stopped goes on. */
+    /** Stops its present WAL sender, or resumes the one that was stopped. */
     void hangSender(boolean on) {
         var which = on ? stream : hung;
         hung = on ? stream : null;
@@ -134,7 +133,7 @@ final class WalReceiver {
         }
     }
 
-    /** Takes over what has come by now. */
+    /** Applies the WAL that has arrived by now. */
     void settle() {
         var current = stream;
         if (current == null) {
@@ -154,7 +153,6 @@ final class WalReceiver {
         }
     }
 
-    /** A stream has come to its end. */
     void streamEnded(WalStream which, String why) {
         if (stream == which) {
             disconnect(why, true);
@@ -311,7 +309,7 @@ final class WalReceiver {
         stream.flowChanged();
     }
 
-    /** The one by which it streams; a server of another cluster has none for it. */
+    /** Its slot on {@code peer}; a server of another cluster has none for it. */
     private @Nullable Slot slotAt(Server peer) {
         return server.isOfSameCluster(peer) ? peer.data().slots.named(server.machine.self.slotName()) : null;
     }
@@ -326,7 +324,7 @@ final class WalReceiver {
                 isLink ? SitePair.LINK : server.machine.self, upstream().flatMap(Upstream::epoch));
     }
 
-    /** What the upstream, or the standby itself, says against it. */
+    /** Why streaming from {@code peer} is impossible; empty if it is possible. */
     private Optional<String> refusal(Server peer) {
         if (peer.phase() != Server.Phase.RUNNING) {
             return Optional.of("connection refused");
@@ -350,14 +348,14 @@ final class WalReceiver {
             return Optional.of("requested WAL segment has already been removed");
         }
         if (!theirs.branch.passesThrough(ours.branch, ours.flushed)) {
-            // It begins with the segment that it has a part of.
+            // Streaming starts at the beginning of the standby's last segment.
             if (theirs.branch.isMistakenFor(ours.branch, Data.segmentOf(ours.flushed))) {
                 server.machine.history.note(
                         new Happening.ForksMixed(server.machine.self, peer.machine.self, ours.branch.timeline));
             }
             return Optional.of("requested starting point is not in this server's history");
         }
-        // A ring of standbys gets nothing; it would only be asked in circles.
+        // A ring of standbys receives no WAL, and computing its positions would never end.
         return peer.streamsFrom(server) ? Optional.of("the upstream streams from this server") : Optional.empty();
     }
 }

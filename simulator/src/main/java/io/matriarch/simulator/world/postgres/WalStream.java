@@ -9,17 +9,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replication connection: a WAL sender at the upstream, a WAL receiver at the standby, and what is on its way between them.
- * Each side learns of the other's end by a message, or by a timeout when none can get through.
+ * One replication connection: the WAL sender, the WAL receiver, and the WAL in transit. Each side learns of the other's
+ * exit by a message, or by a timeout if none gets through.
  *
- * <p>What the standby has flushed at a moment is what the upstream had flushed a little before. It is computed when asked for;
- * what holds it up (a cut, a hung process) freezes it where it was.
+ * <p>The standby's flush position is the upstream's of a little earlier, and is computed on demand. A partition or a
+ * hung process freezes it.
  */
 final class WalStream {
 
     private static final long LONGEST_WAKE_NANOS = 200_000;
     private static final long LEAST_WAKE_NANOS = 20_000;
-    /** TCP sends again after ever longer pauses, so a cut lasts longer for it than it does; by at most this. */
+    /** The most by which TCP's retransmission backoff prolongs a partition. */
     private static final long LONGEST_RETRANSMISSION_NANOS = 3_000_000_000L;
 
     final Server up;
@@ -29,14 +29,14 @@ final class WalStream {
     private Branch branch;
     private final long sinceNanos;
 
-    /** From the flush upstream until it is sent, on the way, until it is flushed here, and of the answer. */
+    /** The delays: from the upstream's flush to the send, in transit, of the standby's flush, and of its reply. */
     private long wakeNanos;
 
     private long transitNanos;
     private long flushNanos;
     private long backNanos;
 
-    /** What the standby has for sure, and what it can get at most. */
+    /** The lower and upper bound of what the standby has. */
     private long start;
 
     private long limit = Long.MAX_VALUE;
@@ -52,7 +52,7 @@ final class WalStream {
     private long frozenAtLocalNanos;
     private long silenceAtFreezeNanos;
     private long heardSinceNanos;
-    /** Of a sender that is stopped: for whom commits wait, as far as it knows. */
+    /** For a stopped sender, the last rule that it has read. */
     private @Nullable SyncRule hungWith;
 
     private @Nullable Ticket thaw;
@@ -119,7 +119,9 @@ final class WalStream {
         return Math.max(start, Math.min(limit, up.flushedAt(nanos - transitNanos - wakeNanos)));
     }
 
-    /** The timeline on which WAL ending there was written. An upstream that is a standby itself sends on whatever it has come to. */
+    /**
+     * The branch of the WAL that ends at {@code position}. A cascading upstream passes on its own timeline switches.
+     */
     Branch branchAt(long position) {
         if (upOpen) {
             up.settle();
@@ -128,15 +130,15 @@ final class WalStream {
         return branch.at(position);
     }
 
-    /** When the last WAL before that moment came. */
+    /** When the last WAL before that moment arrived. */
     long lastArrivalBefore(long nanos) {
         var lag = transitNanos + wakeNanos;
         return Math.max(sinceNanos, up.lastFlushBefore(nanos - lag) + lag);
     }
 
     /**
-     * For how long nothing has come, by the standby's clock. A receiver that hears nothing for half of its timeout asks, and the
-     * sender answers; without WAL that is all there is to hear.
+     * The time since the last message, on the standby's clock. After half of its timeout an idle receiver sends a ping,
+     * which the sender answers.
      */
     Duration silence() {
         return Duration.ofNanos(
@@ -151,7 +153,7 @@ final class WalStream {
         return quiet % ping;
     }
 
-    /** How far the upstream knows that the standby has flushed. */
+    /** The standby's flush position as the upstream knows it. */
     long confirmed() {
         return mute ? acked : flushedAt(down.machine.now() - backNanos);
     }
@@ -183,7 +185,7 @@ final class WalStream {
         return acked;
     }
 
-    /** The standby's answer to what has just been flushed will come, if nothing intervenes. */
+    /** Calls {@code then} when the standby confirms the latest flush, unless the stream is interrupted first. */
     void expectAcknowledgement(Runnable then) {
         if (isFlowing()) {
             up.after(wakeNanos + transitNanos + flushNanos() + backNanos, () -> {
@@ -195,7 +197,7 @@ final class WalStream {
         }
     }
 
-    // What comes between
+    // Interruptions
 
     private boolean standbyWorks() {
         return down.acts() && !down.machine.fsyncIsStalled();
@@ -209,7 +211,7 @@ final class WalStream {
         return up.acts() && hungWith == null;
     }
 
-    /** The sender does not get to run; when it does again, it first ends what it was about: the answer of a standby. */
+    /** Stops or resumes the sender. On resuming it first handles a standby's reply under the rule that it knew. */
     void hangSender(boolean on) {
         var knew = hungWith;
         if (on) {
@@ -225,11 +227,11 @@ final class WalStream {
         flowChanged();
     }
 
-    /** The network has changed, or one of both servers does not get to run, or does again. */
+    /** Called when the network changes, or one of the servers stops or resumes. */
     void flowChanged() {
         if (!isWhole()) {
             if (upOpen) {
-                // It gets to run again, and waits for nobody's replies for ever.
+                // A resumed sender has to time out a standby that is gone.
                 silenceReplies();
             } else if (downOpen) {
                 watchReceiver();
@@ -274,7 +276,7 @@ final class WalStream {
         }
     }
 
-    /** What has arrived is still flushed, when the standby gets to it. */
+    /** Interrupts the stream. WAL that has already arrived is still flushed, if the standby runs. */
     private void freeze() {
         thaw = cancelled(thaw);
         if (frozen) {
@@ -321,9 +323,9 @@ final class WalStream {
         return null;
     }
 
-    // Its end
+    // Closing
 
-    /** The sender has ended, and its machine says so. */
+    /** The sender has exited, and its machine closes the connection. */
     void closeUp(String why) {
         if (upOpen) {
             leaveUp(up.flushedAt(up.machine.now() - wakeNanos));
@@ -331,7 +333,7 @@ final class WalStream {
         }
     }
 
-    /** The sender's machine is gone and says nothing. What has left it arrives. */
+    /** The sender's machine has crashed. WAL that it has already sent still arrives. */
     void upVanished() {
         if (upOpen) {
             leaveUp(frozen ? start : up.flushedAt(up.machine.now() - wakeNanos));
@@ -367,7 +369,8 @@ final class WalStream {
             if (downOpen && down.machine.isUp() && passes(up, down)) {
                 down.whenActing(() -> {
                     if (limit > start && down.machine.fsyncIsStalled()) {
-                        // A WAL receiver reads its socket again only after its fsync, when flowChanged tells it anew.
+                        // A WAL receiver reads its socket again only after its fsync; flowChanged then repeats the
+                        // message.
                         return;
                     }
                     start = Math.max(start, limit);
@@ -380,7 +383,7 @@ final class WalStream {
         });
     }
 
-    /** The receiver has ended; {@code told}: its machine says so. */
+    /** The receiver has exited. {@code told}: its machine closes the connection. */
     void closeDown(boolean told) {
         if (!downOpen) {
             return;
@@ -416,7 +419,7 @@ final class WalStream {
         }
     }
 
-    /** One side has ended and the other does not know: what it sends is answered by a reset, if it gets there and back. */
+    /** One side has exited unnoticed. The other gets a reset if the network passes in both directions. */
     private void meetClosedEnd() {
         if (!passes(up, down) || !passes(down, up) || !up.machine.isUp() || !down.machine.isUp()) {
             return;

@@ -3,15 +3,15 @@ package io.matriarch.simulator.world.postgres;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 
-/** What a server says to a write, when it says something. */
+/** A server's answer to a write. */
 public sealed interface WriteAnswer {
 
-    /** It is flushed, and as many standbys have it as the rule wants. {@code end} is where the WAL of its commit ends. */
+    /** It is flushed, and enough standbys have acknowledged it. {@code end} is the end LSN of its commit. */
     record Committed(Timeline timeline, Lsn end) implements WriteAnswer {}
 
-    /** It was not even begun. */
+    /** It was not started. */
     record Refused(String why) implements WriteAnswer {}
 
-    /** The server ended before it answered: committed or not. */
+    /** The server exited before it answered, so the outcome is unknown. */
     record Broken(String why) implements WriteAnswer {}
 }
