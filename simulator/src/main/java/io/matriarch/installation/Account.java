@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The operating system's user that everything of the nodes belongs to: PostgreSQL refuses to be run by root, so for root it is
- * {@code postgres}, and for anybody else that user.
+ * The operating system user that owns the nodes' files and processes. PostgreSQL refuses to run as root, so root uses
+ * {@code postgres}; any other user uses their own account.
  *
  * @param group its primary group
- * @param isAnother whether it is not the user who runs this; only root can become another
+ * @param isAnother whether it differs from the current user, which is possible only for root
  */
 public record Account(String name, String group, boolean isAnother) {
 
@@ -27,7 +27,7 @@ public record Account(String name, String group, boolean isAnother) {
         return new Account(FOR_ROOT, group, true);
     }
 
-    /** {@code command} as this user, in the same process: nothing forks, so the process id stays. */
+    /** Wraps {@code command} to run as this user. It does not fork, so the process ID stays the same. */
     public List<String> running(List<String> command) {
         if (!isAnother) {
             return command;
@@ -46,7 +46,7 @@ public record Account(String name, String group, boolean isAnother) {
         }
     }
 
-    /** Gives the user a file. */
+    /** Makes the user the owner of a file. */
     public void own(Path path) throws IOException {
         if (isAnother) {
             var users = path.getFileSystem().getUserPrincipalLookupService();
@@ -54,7 +54,7 @@ public record Account(String name, String group, boolean isAnother) {
         }
     }
 
-    /** Whether sshd lets the user in with a key only when it asks PAM, as its password is locked. */
+    /** Whether the user's password is locked, in which case sshd accepts a key only with PAM. */
     public boolean needsPam() {
         if (!isAnother) {
             return false;

@@ -26,7 +26,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The orchestrator, as its users reach it, for one cluster. */
+/** A client of the orchestrator's HTTP API, for one cluster. */
 public final class Api implements AutoCloseable {
 
     private static final JsonMapper JSON = WireJson.lenient();
@@ -40,23 +40,19 @@ public final class Api implements AutoCloseable {
             .connectTimeout(Duration.ofSeconds(5))
             .build();
 
-    /**
-     * One that lets in who knows the token.
-     *
-     * @param token empty when there is none
-     */
+    /** {@code token} is the API's bearer token; empty if it needs none. */
     public Api(URI base, ClusterName cluster, String token) {
         this.base = base;
         this.cluster = "/v1/clusters/" + cluster;
         this.token = token;
     }
 
-    /** Where it is, for {@code MATRIARCH_URL}. */
+    /** The URL, for {@code MATRIARCH_URL}. */
     public URI base() {
         return base;
     }
 
-    /** Whether it answers and has recovered what it knows. */
+    /** Whether it answers and has recovered its state. */
     public boolean isReady() {
         try {
             return send(request("/readyz").GET().build()).statusCode() == 200;
@@ -65,7 +61,7 @@ public final class Api implements AutoCloseable {
         }
     }
 
-    /** Begins to converge on an inventory; answers with what that takes. */
+    /** Applies an inventory, and returns the resulting plan. */
     public ApplyBody apply(String file, String inventory) {
         return post(
                 "/v1/apply", new ApplyRequest(file, inventory, Optional.empty(), Optional.empty()), ApplyBody.class);
@@ -75,7 +71,7 @@ public final class Api implements AutoCloseable {
         return get(cluster, ClusterBody.class);
     }
 
-    /** What is in the journal from that sequence number on. */
+    /** The journal's events from that sequence number on. */
     public EventsBody events(long from) {
         return get(cluster + "/events?from=" + from, EventsBody.class);
     }
@@ -84,7 +80,7 @@ public final class Api implements AutoCloseable {
         return post(cluster + "/switchover", new SwitchoverRequest(Optional.empty()), AnswerBody.class);
     }
 
-    /** Fails over although nobody is suspected, and although more than {@code pg_rpo} bytes may be lost. */
+    /** Fails over even if the primary is healthy and more than {@code pg_rpo} bytes may be lost. */
     public AnswerBody forceFailover() {
         return post(cluster + "/failover", new FailoverRequest(Optional.empty(), Optional.of(true)), AnswerBody.class);
     }
@@ -109,7 +105,7 @@ public final class Api implements AutoCloseable {
         return post("%s/instances/%s/reinit".formatted(cluster, instance), new NoBody(), AnswerBody.class);
     }
 
-    /** Whether the cluster's state is what its journal tells. */
+    /** Checks the cluster's state against a replay of its journal. */
     public VerificationBody verify() {
         return get(cluster + "/verify", VerificationBody.class);
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A process of ours that runs in the background. */
+/** A background process that this process has started. */
 public final class Child {
 
     private static final int LAST_LINES = 5;
@@ -26,13 +26,13 @@ public final class Child {
         return process.isAlive();
     }
 
-    /** The process and what it has started and still parents. */
+    /** The process and its descendants. */
     public List<ProcessHandle> family() {
         return java.util.stream.Stream.concat(process.descendants(), java.util.stream.Stream.of(process.toHandle()))
                 .toList();
     }
 
-    /** Asks it to end, and makes it end when it has not within {@code patience}. */
+    /** Sends SIGTERM, and SIGKILL after the timeout. */
     public void end(Duration patience) {
         var family = family();
         process.destroy();
@@ -43,7 +43,7 @@ public final class Child {
         family.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** A failure that says how it ended, with the end of its log. */
+    /** An exception that reports its exit, with the end of its log. */
     public InstallationFailure hasEnded() {
         return new InstallationFailure("%s exited; last lines of %s:\n%s".formatted(name, log, tail()));
     }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All processes that we have started ourselves. After {@link #noMore} it starts none. */
+/** All processes that this process has started. After {@link #noMore} it starts none. */
 public final class Children {
 
     private final Workplace workplace;
@@ -18,8 +18,8 @@ public final class Children {
     }
 
     /**
-     * Starts a program in the background, with its output in a log of that name. In a session of its own: Ctrl-C is for
-     * us, who end the others in an order that leaves nothing behind.
+     * Starts a program in the background, with its output in a log of that name. It gets its own session, so that
+     * Ctrl-C reaches only this process, which then stops the others in order.
      */
     public synchronized Child start(String name, Path directory, List<String> command) {
         if (closed) {
@@ -43,7 +43,7 @@ public final class Children {
         }
     }
 
-    /** Those that have been started, the latest first; none will be from now on. */
+    /** Refuses further starts, and returns the started processes, the latest first. */
     public synchronized List<Child> noMore() {
         closed = true;
         return List.copyOf(all.reversed());

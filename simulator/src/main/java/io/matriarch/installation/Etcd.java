@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A real etcd of as many members as one likes. */
+/** A real etcd with any number of members. */
 public final class Etcd {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
@@ -39,8 +39,8 @@ public final class Etcd {
     /**
      * One member.
      *
-     * @param name its log has it, too
-     * @param inside what a command has to begin with, to be run where it is
+     * @param name also the name of its log
+     * @param inside the prefix that runs a command on its host
      */
     public record Member(String name, String address, int clientPort, int peerPort, List<String> inside) {
 
@@ -48,7 +48,7 @@ public final class Etcd {
             inside = List.copyOf(inside);
         }
 
-        /** Where its clients find it. */
+        /** The client URL. */
         public String url() {
             return "http://%s:%d".formatted(address, clientPort);
         }
@@ -66,7 +66,7 @@ public final class Etcd {
         }
     }
 
-    /** Starts one, with the data it has if it has any; does not wait for it. */
+    /** Starts one member with its existing data, without waiting for it. */
     public Child start(Member member) {
         var data = workplace.etcd().resolve(member.name());
         return children.start(

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A host on this machine: one address, one instance.
  *
- * @param inside what a command has to begin with, to be run there; nothing when a loopback address is all that makes the host
+ * @param inside the prefix that runs a command on it; empty if the host is only a loopback address
  */
 public record Host(InstanceId instance, String address, List<String> inside) {
 
@@ -15,7 +15,7 @@ public record Host(InstanceId instance, String address, List<String> inside) {
         inside = List.copyOf(inside);
     }
 
-    /** {@code command}, run there. */
+    /** Wraps {@code command} to run on this host. */
     public List<String> running(List<String> command) {
         return inside(inside, command);
     }

@@ -2,7 +2,7 @@ package io.matriarch.installation;
 
 import java.io.Serial;
 
-/** It cannot go on; the message says why, for people. */
+/** A failure of the installation, with a message for users. */
 public final class InstallationFailure extends RuntimeException {
 
     @Serial

@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
- * The processes that work in a directory of ours. Those of the nodes were started over SSH and are nobody's children here,
- * so they are known by where they work. Whatever has a terminal is somebody who looks around, and is none of them.
+ * Finds the processes of the nodes by their working directory, since they are started over SSH and are not children of
+ * this process. Processes with a terminal belong to a user, and are ignored.
  */
 public final class NodeProcesses {
 
@@ -20,7 +20,7 @@ public final class NodeProcesses {
 
     private NodeProcesses() {}
 
-    /** All whose working directory is {@code directory} or below; agents first, as they would start the others again. */
+    /** Those that work in or below {@code directory}. Agents come first, because they would restart the others. */
     public static List<ProcessHandle> in(Path directory) {
         return matching(process -> worksIn(process, directory));
     }
@@ -31,7 +31,7 @@ public final class NodeProcesses {
                 worksIn(process, directory) || commandLine(process.pid()).contains(directory.toString()));
     }
 
-    /** Whether it is an agent or its deadman. */
+    /** Whether it is an agent or a watchdog. */
     public static boolean isAgent(ProcessHandle process) {
         return commandLine(process.pid()).contains(AGENT) || isDeadman(process);
     }
@@ -40,7 +40,7 @@ public final class NodeProcesses {
         return commandLine(process.pid()).contains(DEADMAN);
     }
 
-    /** The process id of PostgreSQL's first process, by the file in which it notes it. */
+    /** The process ID in {@code postmaster.pid}. */
     public static OptionalInt postmaster(Path postmasterPid) {
         try (var lines = Files.lines(postmasterPid)) {
             return lines.limit(1).mapToInt(Integer::parseInt).findFirst();
@@ -67,7 +67,7 @@ public final class NodeProcesses {
     private static boolean worksIn(ProcessHandle process, Path directory) {
         try {
             var place = Files.readSymbolicLink(proc(process.pid(), "cwd")).toString();
-            // The kernel says so when the directory is gone.
+            // The kernel adds this suffix to a deleted directory.
             return Path.of(place.replaceFirst(" \\(deleted\\)$", "")).startsWith(directory);
         } catch (IOException endedOrNotOurs) {
             return false;

@@ -18,7 +18,7 @@ public final class OrchestratorProcess {
     /**
      * Starts it and returns when it is ready.
      *
-     * @param inside what a command has to begin with, to be run where it is to be
+     * @param inside the prefix that runs a command on its host
      */
     public static Child start(Children children, Workplace workplace, List<String> inside, Api api, Time time)
             throws InterruptedException {
@@ -73,7 +73,7 @@ public final class OrchestratorProcess {
         return Path.of(System.getProperty("java.home"));
     }
 
-    /** What this process runs from has to be a jar: it is what is put on the nodes. */
+    /** The jar that this process runs from, which is what the nodes get. */
     public static Path ownJar() {
         var path = ClassPath.entryOf(OrchestratorProcess.class);
         if (path.toString().endsWith(".jar")) {

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/** The programs that are started: where they are, and short ones run to their end. */
+/** Finds the external programs, and runs short commands. */
 public record Programs(Path etcd, Path sshd, Path sshKeygen) {
 
     private static final List<String> ALSO = List.of("/usr/sbin", "/sbin", "/usr/local/sbin");
     private static final Path DEBIAN_POSTGRES = Path.of("/usr/lib/postgresql");
 
     /**
-     * Finds them.
+     * Finds etcd, sshd and PostgreSQL.
      *
      * @throws InstallationFailure naming everything that is missing, and how to get it
      */
@@ -37,7 +37,7 @@ public record Programs(Path etcd, Path sshd, Path sshKeygen) {
     }
 
     /**
-     * Makes sure that other programs are there, too.
+     * Checks that further programs are installed.
      *
      * @param packages the Debian package of each
      * @throws InstallationFailure naming everything that is missing, and how to get it
@@ -50,7 +50,7 @@ public record Programs(Path etcd, Path sshd, Path sshKeygen) {
         }
     }
 
-    /** What a program prints, without the white space around it. */
+    /** Runs a program and returns its output, trimmed. */
     public static String output(List<String> command) {
         try {
             var process = new ProcessBuilder(command).redirectErrorStream(true).start();

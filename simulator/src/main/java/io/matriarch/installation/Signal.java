@@ -10,7 +10,7 @@ public enum Signal {
         try {
             Programs.output(List.of("kill", "-" + name(), Long.toString(pid)));
         } catch (InstallationFailure ended) {
-            // What it was for has happened already.
+            // The process has already exited.
         }
     }
 }

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A real OpenSSH server a node, on the node's address, with a host key of its own. */
+/** A real OpenSSH server for each node, with its own address and host key. */
 public final class Sshd {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(10);
 
-    /** Where sshd, when root starts it, wants to lock its unprivileged part up. */
+    /** The privilege separation directory, which sshd needs when root starts it. */
     private static final Path PRIVILEGE_SEPARATION = Path.of("/run/sshd");
 
     private final Children children;

@@ -7,10 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Ends everything that we have started, whatever state it is in. Runs once, whoever calls it first: the end of the run,
- * or Ctrl-C in the middle of it.
- */
+/** Stops all processes of an installation, in whatever state. It runs once: at the end of the run, or on Ctrl-C. */
 public final class Teardown {
 
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -29,16 +26,13 @@ public final class Teardown {
         this.time = time;
     }
 
-    /** Something that has to be closed before the servers end. */
+    /** Registers a client to close before the servers stop. */
     public synchronized <T extends AutoCloseable> T closing(T client) {
         clients.add(client);
         return client;
     }
 
-    /**
-     * Ends all processes, and deletes all files unless they are to be kept for somebody to look at. Returns what is left all the
-     * same: nothing, if all is well.
-     */
+    /** Stops all processes, and deletes all files unless {@code keepFiles}. Returns what could not be removed. */
     public synchronized List<String> run(boolean keepFiles) {
         if (!done) {
             done = true;
@@ -49,12 +43,12 @@ public final class Teardown {
         return left;
     }
 
-    /** Whether it has been run, or is about to be. */
+    /** Whether it has started. */
     public boolean isDone() {
         return done;
     }
 
-    /** First who gives orders, then who carries them out, then what both rest on. */
+    /** Stops the orchestrator, sshd and etcd first, then the agents, then PostgreSQL. */
     private void endProcesses() {
         var all = children.noMore();
         all.forEach(child -> child.end(PATIENCE));
@@ -114,8 +108,7 @@ public final class Teardown {
     private static void close(AutoCloseable client) {
         try {
             client.close();
-        } catch (Exception unimportant) { // the signature of AutoCloseable
-            // Its server is about to be ended anyway.
+        } catch (Exception unimportant) { // Its server is about to be stopped anyway.
         }
     }
 }

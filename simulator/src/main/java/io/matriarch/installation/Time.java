@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 
-/** Both clocks, and waiting. */
+/** The wall clock, the monotonic clock, and sleeping. */
 public record Time(InstantSource clock, Ticker ticker, Sleeper sleeper) {
 
     private static final Duration POLL = Duration.ofMillis(20);
@@ -16,7 +16,7 @@ public record Time(InstantSource clock, Ticker ticker, Sleeper sleeper) {
         return new Time(InstantSource.system(), Ticker.system(), Sleeper.system());
     }
 
-    /** This moment on both clocks, so that what was read from one can be laid beside what was read from the other. */
+    /** The present time on both clocks, for converting between them. */
     public Moment now() {
         return new Moment(clock.instant(), ticker.nanos());
     }
@@ -49,7 +49,7 @@ public record Time(InstantSource clock, Ticker ticker, Sleeper sleeper) {
             return Duration.between(instant, other);
         }
 
-        /** How much later the ticker showed {@code otherNanos}. */
+        /** How much later the monotonic clock showed {@code otherNanos}. */
         public Duration until(long otherNanos) {
             return Duration.ofNanos(otherNanos - nanos);
         }

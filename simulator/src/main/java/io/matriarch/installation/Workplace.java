@@ -12,18 +12,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
- * The directory in which all files of one installation lie. Its path is short, since PostgreSQL and the agents put unix sockets into
- * it, whose paths may have 107 bytes.
+ * The directory with all files of one installation. Its path is short, because it holds Unix sockets, whose paths are
+ * limited to 107 bytes.
  */
 public record Workplace(Path root) {
 
     private static final Path PARENT = Path.of("/tmp");
 
     /**
-     * A new one.
+     * Creates one.
      *
      * @param name of the directory; the id of this process is added
-     * @param account whom the nodes' and etcd's parts belong to; the rest belongs to whoever runs this
+     * @param account the owner of the nodes' and etcd's directories
      */
     public static Workplace create(String name, Account account) {
         var root =
@@ -87,7 +87,7 @@ public record Workplace(Path root) {
         return orchestrator().resolve("matriarch.conf");
     }
 
-    /** Where dnsmasq could find names and addresses, which it reads as somebody else. */
+    /** The directory of host files for dnsmasq, which reads it as another user. */
     public Path hosts() {
         return root.resolve("hosts");
     }
@@ -100,12 +100,11 @@ public record Workplace(Path root) {
         return root.resolve("nodes");
     }
 
-    /** Everything of one node. */
+    /** The directory of one node. */
     public Path node(InstanceId instance) {
         return nodes().resolve(instance.value());
     }
 
-    /** PostgreSQL's own note of who it is; its first line is the process id. */
     public Path postmasterPid(InstanceId instance) {
         return node(instance).resolve("data/postmaster.pid");
     }
@@ -122,7 +121,7 @@ public record Workplace(Path root) {
         }
     }
 
-    /** What is there, top down; empty when the directory is gone. */
+    /** All paths, parents first; empty if the directory is gone. */
     public List<Path> contents() {
         try (var tree = Files.walk(root)) {
             return tree.toList();
@@ -133,7 +132,7 @@ public record Workplace(Path root) {
         }
     }
 
-    /** Deletes everything; links are deleted, not followed. Whether nothing is left. */
+    /** Deletes everything without following links, and returns whether nothing is left. */
     public boolean delete() {
         for (var path : contents().reversed()) {
             delete(path);
@@ -154,13 +153,13 @@ public record Workplace(Path root) {
         try {
             Files.deleteIfExists(path);
         } catch (IOException left) {
-            // It is found by who looks for what is left.
+            // The search for leftovers reports it.
         }
     }
 
     private static void directory(Path path, String permissions) throws IOException {
         Files.createDirectory(path);
-        // Afterwards, as the umask has a say in what createDirectory is given.
+        // Set afterwards, because the umask applies to createDirectory.
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
     }
 }

@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * How long PostgreSQL, etcd and the ways between them take. The one that is shipped was measured by {@code scripts/calibrate};
- * the report says which was used.
+ * How long PostgreSQL, etcd and the network take. The shipped values were measured by {@code scripts/calibrate}; the
+ * report names the calibration that was used.
  *
- * @param name where and when it was measured, for people
+ * @param name where and when it was measured
  * @param network one way between two hosts
  * @param walFlush a commit's flush of WAL
  * @param promote from the promote signal until writes are accepted, without a backlog
@@ -24,9 +24,9 @@ import java.nio.file.Path;
  * @param rewind of a small database
  * @param walEnd finding the end of WAL on disk
  * @param reconnect a standby's WAL receiver attaching to an upstream that is there
- * @param look at processes and SQL
+ * @param look a health check of processes and SQL
  * @param etcd one linearizable call, answered
- * @param pledge fsync of a small file and its directory
+ * @param pledge fsync of the agent's state file and its directory
  * @param sshConnect connection, login and survey
  * @param agentStart of an agent's process until it answers
  * @param journal one insert, committed
@@ -56,7 +56,7 @@ public record Calibration(
 
     private static final String SHIPPED = "shipped.json";
 
-    /** The one that is part of this version. */
+    /** The calibration that ships with this version. */
     public static Calibration shipped() {
         try (var stream = Calibration.class.getResourceAsStream(SHIPPED)) {
             if (stream == null) {
@@ -73,13 +73,13 @@ public record Calibration(
      * Reads one from a file, as {@link CalibrationFile} describes it.
      *
      * @throws IOException when it cannot be read
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if it is invalid
      */
     public static Calibration read(Path file) throws IOException {
         return CalibrationFile.parse(Files.readString(file)).calibration();
     }
 
-    /** The same with another network. */
+    /** A copy with another network delay. */
     public Calibration withNetwork(String otherName, Delay otherNetwork) {
         return with().name(otherName).network(otherNetwork).build();
     }

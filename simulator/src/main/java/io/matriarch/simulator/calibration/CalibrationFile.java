@@ -50,7 +50,7 @@ public record CalibrationFile(String name, SequencedMap<String, Entry> delays) {
     /**
      * Reads it.
      *
-     * @throws IllegalArgumentException when it is none, saying what is wrong
+     * @throws IllegalArgumentException if it is invalid, with the reason
      */
     public static CalibrationFile parse(String json) {
         try {
@@ -60,7 +60,7 @@ public record CalibrationFile(String name, SequencedMap<String, Entry> delays) {
         }
     }
 
-    /** As {@link #parse} reads it. */
+    /** The JSON that {@link #parse} reads. */
     public String json() {
         try {
             return MAPPER.writeValueAsString(this) + "\n";
@@ -72,7 +72,7 @@ public record CalibrationFile(String name, SequencedMap<String, Entry> delays) {
     /**
      * The delays in it.
      *
-     * @throws IllegalArgumentException when one is missing, unknown or no {@link Delay}
+     * @throws IllegalArgumentException if a delay is missing, unknown or invalid
      */
     public Calibration calibration() {
         var calibration = new Calibration(

@@ -6,10 +6,10 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * How long something takes: log-normal through its median and its 99th percentile, cut off at four times the latter.
+ * A log-normal distribution of durations, given by its median and 99th percentile, and cut off at four times the
+ * latter.
  *
- * <p>Trials draw tens of thousands of them, so the curve is laid out in advance and read off between two of its points; that
- * changes a draw by less than one part in a thousand.
+ * <p>A trial draws tens of thousands of delays, so the curve is tabulated and interpolated. The error is below 0.1%.
  */
 public final class Delay {
 
@@ -26,9 +26,9 @@ public final class Delay {
     private final double[] curve = new double[2 * WIDEST * POINTS_PER_DEVIATION + 2];
 
     /**
-     * The delay with these two points.
+     * The distribution through these two points.
      *
-     * @param p50 more than nothing
+     * @param p50 positive
      * @param p99 at least {@code p50}
      */
     public Delay(Duration p50, Duration p99) {
@@ -44,7 +44,6 @@ public final class Delay {
         }
     }
 
-    /** That long, in milliseconds. */
     public static Delay ofMillis(double p50, double p99) {
         return new Delay(Duration.ofNanos(Math.round(p50 * 1e6)), Duration.ofNanos(Math.round(p99 * 1e6)));
     }

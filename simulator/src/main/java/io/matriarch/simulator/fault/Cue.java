@@ -4,9 +4,9 @@ import io.matriarch.protocol.Require;
 import java.time.Duration;
 
 /**
- * When a fault comes, if not by the clock.
+ * The step of an operation that starts a fault.
  *
- * @param after so much later than that, from 0 to {@link PlannedFault#LATEST}
+ * @param after the delay after that step, from 0 to {@link PlannedFault#LATEST}
  */
 public record Cue(Moment moment, Duration after) {
 

@@ -13,13 +13,13 @@ final class Draw {
     private static final double BLIP = 0.25;
     private static final double LONGEST_BLIP_SECONDS = 3;
 
-    /** The longest of {@link #soon} is 16 s. */
+    /** {@link #soon} returns at most 16 s. */
     private static final int ORDERS_OF_TWO = 14;
 
-    /** The longest after a {@link #cue} is half a second. */
+    /** The delay of a {@link #cue} is at most half a second. */
     private static final int SHORT_ORDERS_OF_TWO = 10;
 
-    /** The room that the lengths of {@link FaultKind} were made for. */
+    /** The fault window that the durations in {@link FaultKind} assume. */
     private static final double USUAL_ROOM_SECONDS = 45;
 
     private final RandomGenerator random;
@@ -27,10 +27,8 @@ final class Draw {
     private final double stretch;
 
     /**
-     * Draws from {@code random}.
-     *
-     * @param single whether the fault is to be the only one: then it never hits all nodes, which is as many faults as nodes
-     * @param room for faults: where leases last longer there is more of it, and faults have to last longer to matter
+     * @param single whether this is the plan's only fault; it then never hits all nodes, which would count as several
+     * @param room the time available for faults; it grows with the lease, and so do their durations
      */
     Draw(RandomGenerator random, boolean single, Duration room) {
         this.random = random;
@@ -38,7 +36,7 @@ final class Draw {
         stretch = Math.max(1, room.toMillis() / 1e3 / USUAL_ROOM_SECONDS);
     }
 
-    /** Whom it hits: mostly the leader, whose faults are the ones that matter. */
+    /** A target, mostly the primary, whose faults matter most. */
     Target target() {
         var drawn = random.nextDouble();
         if (!single && drawn >= 1 - ON_ALL) {
@@ -50,7 +48,7 @@ final class Draw {
         return drawn < ON_LEADER + ON_CANDIDATE ? Target.CANDIDATE : Target.STANDBY;
     }
 
-    /** Whom something hits that only standbys suffer from: mostly those that are, now and then one that may come to be. */
+    /** A target for a fault that affects only standbys: mostly a standby, sometimes an instance that may become one. */
     Target standby() {
         var drawn = random.nextDouble();
         if (!single && drawn >= 1 - ON_ALL) {
@@ -66,12 +64,12 @@ final class Draw {
         return random.nextBoolean();
     }
 
-    /** Rounded to three digits after the point, so that a plan can be read. */
+    /** Rounded to three decimals, to keep plans readable. */
     double between(double least, double most) {
         return Math.round(random.nextDouble(least, most) * 1_000) / 1_000.0;
     }
 
-    /** A short one now and then, which had better be sat out; else one in the range of its kind. In whole milliseconds. */
+    /** A duration in the given range, or sometimes a short blip that should be ridden out. In whole milliseconds. */
     Duration length(double leastSeconds, double mostSeconds) {
         var blip = random.nextDouble() < BLIP;
         var seconds = blip
@@ -86,12 +84,12 @@ final class Draw {
                 random.nextLong(earliest.toMillis(), Math.max(latest.toMillis(), earliest.toMillis() + 1)));
     }
 
-    /** How long after one thing another happens that has to do with it: from at once to many seconds, any order of magnitude alike. */
+    /** The delay between two related faults: from zero to many seconds, with each order of magnitude equally likely. */
     Duration soon() {
         return Duration.ofMillis(random.nextLong(2L << random.nextInt(ORDERS_OF_TWO)));
     }
 
-    /** A moment of a change of leaders that an orchestrator decides, mostly with nothing else in between. */
+    /** A step of an orchestrator's change of primary, mostly with a very short delay. */
     Cue cue() {
         var moments = Moment.range(Moment.DECIDED, Moment.STREAMING);
         return new Cue(

@@ -4,8 +4,8 @@ import io.matriarch.protocol.Require;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
 
 /**
- * One thing that goes wrong. Those that last end after {@link PlannedFault#lasts}; the others are over at once. What is known of all
- * faults of one kind is in {@link FaultKind}.
+ * One fault. Those marked "Lasts" end after {@link PlannedFault#lasts}; the others are instantaneous. {@link FaultKind}
+ * has the properties of each kind.
  */
 public sealed interface Fault {
 
@@ -15,7 +15,8 @@ public sealed interface Fault {
     record PostmasterKilled(Target target) implements OnNodes {}
 
     /**
-     * As {@link PostmasterKilled}, and so much was written since the last checkpoint that it takes {@code seconds} more until it has recovered.
+     * As {@link PostmasterKilled}, with so much WAL since the last checkpoint that recovery takes {@code seconds}
+     * longer.
      */
     record KilledUnderLoad(Target target, double seconds) implements OnNodes {
         public KilledUnderLoad {
@@ -28,33 +29,33 @@ public sealed interface Fault {
         }
     }
 
-    /** SIGSTOP to every process of it: connections hang, nothing ends. Lasts. */
+    /** SIGSTOP to all processes of PostgreSQL: connections hang and stay open. Lasts. */
     record PostmasterHung(Target target) implements OnNodes {}
 
     /** WAL cannot be written: PostgreSQL panics at the next write, and cannot start until it is over. Lasts. */
     record DiskFull(Target target) implements OnNodes {}
 
-    /** Hardly any room is left on the disk, and writes go on: PostgreSQL is well, and will not be for long. Lasts. */
+    /** Almost no disk space is left, but writes still succeed. Lasts. */
     record DiskRunsFull(Target target) implements OnNodes {}
 
     /** No file can be created: commits go on, but a checkpoint, a start and a promotion fail. The disk reports as full. Lasts. */
     record InodesRunOut(Target target) implements OnNodes {}
 
-    /** fsync does not return: commits hang, so do pledges. Lasts. */
+    /** fsync does not return: commits hang, and so do writes of the agent's state file. Lasts. */
     record FsyncStalled(Target target) implements OnNodes {}
 
-    /** No connection is to be had, for clients and the agent's looks alike. Lasts. */
+    /** No connection is free, for clients or for health checks. Lasts. */
     record ConnectionsExhausted(Target target) implements OnNodes {}
 
-    /** The WAL receiver stays away although everything else works. Lasts. */
+    /** The WAL receiver cannot connect, although everything else works. Lasts. */
     record ReplicationBroken(Target target) implements OnNodes {}
 
-    /** As {@link ReplicationBroken}; and by the time it is over, the others have removed the WAL that it lacks. Lasts. */
+    /** As {@link ReplicationBroken}, and by the end the other servers have removed the WAL that it lacks. Lasts. */
     record WalRemoved(Target target) implements OnNodes {}
 
     /**
-     * The WAL sender that serves it is stopped in the middle of an answer, and goes on with that: whatever it should have heard meanwhile
-     * comes after. Lasts.
+     * The standby's WAL sender is stopped while it handles a reply, and finishes that before it reloads its
+     * configuration. Lasts.
      */
     record WalSenderHung(Target target) implements OnNodes {}
 
@@ -71,25 +72,25 @@ public sealed interface Fault {
     /** pg_rewind fails halfway and leaves a data directory that does not start. Lasts. */
     record RewindFails(Target target) implements OnNodes {}
 
-    /** Somebody promotes it by hand, past everybody who knows who leads. Nothing when it is no standby that runs. */
+    /** An operator promotes it with {@code pg_ctl}, bypassing Matriarch. No effect unless it is a running standby. */
     record PromotedByHand(Target target) implements OnNodes {}
 
     // Nodes
 
-    /** The machine is gone with all its processes; what was written is there when it boots again at the end. Lasts. */
+    /** The machine crashes, and boots at the end with all that was written. Lasts. */
     record HostCrashed(Target target) implements OnNodes {}
 
     /** As {@link HostCrashed}, and what was not yet fsynced is lost. Lasts. */
     record PowerLost(Target target) implements OnNodes {}
 
     /**
-     * As {@link HostCrashed}, and where the data directory was there is nothing: the volume was replaced, or is not mounted. What the agent
-     * keeps is still there. Lasts.
+     * As {@link HostCrashed}, and the data directory is gone, as with a replaced or unmounted volume. The agent's files
+     * remain. Lasts.
      */
     record DataLost(Target target) implements OnNodes {}
 
     /**
-     * The machine restarts, and where its data directory was lies that of another system: the wrong volume is mounted. At the end it restarts
+     * The machine reboots with the wrong volume, which holds another system's data directory. At the end it reboots
      * with its own. Lasts.
      */
     record VolumeSwapped(Target target) implements OnNodes {}
@@ -118,19 +119,19 @@ public sealed interface Fault {
     /** SIGSTOP to the agent; PostgreSQL lives. Lasts, unless it is replaced. */
     record AgentFrozen(Target target) implements OnNodes {}
 
-    /** Its agent ends, and none can be started: its Java was removed, or there is no memory for it. PostgreSQL lives. Lasts. */
+    /** The agent exits and cannot be restarted, as without Java or memory. PostgreSQL keeps running. Lasts. */
     record AgentBroken(Target target) implements OnNodes {}
 
     /**
-     * As {@link AgentBroken}, and whoever logs in over SSH gets no process either, such as one that ends PostgreSQL: he is told so at once, or
-     * waits in vain ({@code hang}). PostgreSQL lives. Lasts.
+     * As {@link AgentBroken}, and commands over SSH, such as fencing, fail at once or {@code hang}. PostgreSQL keeps
+     * running. Lasts.
      */
     record LoginsBroken(Target target, boolean hang) implements OnNodes {}
 
-    /** {@code kill -9} of the deadman; agent and PostgreSQL live. */
+    /** {@code kill -9} of the watchdog; the agent and PostgreSQL keep running. */
     record DeadmanKilled(Target target) implements OnNodes {}
 
-    /** The virtual machine stands still, and goes on where it was. Lasts. */
+    /** The virtual machine is paused. Lasts. */
     record MachineStalled(Target target) implements OnNodes {}
 
     /** The node's monotonic clock runs at {@code rate} of real time, 0.5 to 2. Lasts. */
@@ -140,7 +141,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Wall clocks of orchestrators are set by so much, a day at most; monotonic clocks are not. */
+    /** The orchestrators' wall clocks jump by at most a day; monotonic clocks do not. */
     record ClockStepped(double seconds) implements Fault {
         public ClockStepped {
             Require.that(Math.abs(seconds) <= 86_400, "seconds %s must be from -86400 to 86400", seconds);
@@ -152,7 +153,7 @@ public sealed interface Fault {
     /** Nothing reaches the node, nothing leaves it. Lasts. */
     record NodeCutOff(Target target) implements OnNodes {}
 
-    /** One direction only: what it says arrives nowhere when {@code outgoing}, else it hears nothing. Lasts. */
+    /** The node's outgoing or incoming packets are dropped. Lasts. */
     record NodeHalfCutOff(Target target, boolean outgoing) implements OnNodes {}
 
     /** The other nodes of the cluster cannot be reached and cannot reach it. Lasts. */
@@ -174,7 +175,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Every way takes so many times as long, 1 to 10,000. Lasts. */
+    /** Every network delay is multiplied by 1 to 10,000. Lasts. */
     record NetworkSlow(double factor) implements Fault {
         public NetworkSlow {
             Require.that(factor >= 1 && factor <= 10_000, "factor %s must be from 1 to 10000", factor);
@@ -183,7 +184,7 @@ public sealed interface Fault {
 
     // etcd
 
-    /** It takes calls and answers none. Lasts. */
+    /** etcd accepts calls and answers none. Lasts. */
     record EtcdFrozen() implements Fault {}
 
     /** Two of three members are gone: no call succeeds. Lasts. */
@@ -202,21 +203,27 @@ public sealed interface Fault {
     /** Watches fall silent without an error, and what happened meanwhile is compacted away. */
     record EtcdWatchesLost() implements Fault {}
 
-    /** Somebody deletes the leader key, as one does with other tools to have another leader. */
+    /** An operator deletes the leader key, as is done with other tools to force a failover. */
     record LeaderKeyDeleted() implements Fault {}
 
-    /** Somebody writes the name of another instance into the leader key, and deletes that at the end if it is still there. Lasts. */
+    /**
+     * An operator writes another instance's name into the leader key, and deletes it at the end if it is still there.
+     * Lasts.
+     */
     record LeaderKeyOverwritten() implements Fault {}
 
-    /** All that etcd has of the cluster is deleted. */
+    /** All of the cluster's keys are deleted. */
     record KeysDeleted() implements Fault {}
 
     // Orchestrators
 
-    /** The one that hosts the cluster dies; another takes over after a while, and it comes back at the end. Lasts. */
+    /**
+     * The orchestrator that hosts the cluster dies. The other takes over after a while, and the first restarts at the
+     * end. Lasts.
+     */
     record OrchestratorCrashed() implements Fault {}
 
-    /** It dies right after the next event is persisted and before anything is done about it. Lasts. */
+    /** It dies after persisting the next event and before acting on it. Lasts. */
     record OrchestratorCrashedAfterPersist() implements Fault {}
 
     /** Both host the cluster at once. Lasts. */
@@ -269,7 +276,7 @@ public sealed interface Fault {
         }
     }
 
-    // Operators, who come when they come
+    // Operator commands
 
     record Switchover() implements Fault {}
 
@@ -282,13 +289,13 @@ public sealed interface Fault {
 
     record Reinit(Target target) implements OnNodes {}
 
-    /** Something is declared that PostgreSQL reads only when it starts: all servers are restarted, one after the other. */
+    /** A parameter that needs a restart is changed, which causes a rolling restart. */
     record ParametersChanged() implements Fault {}
 
     /** The other durability mode is declared: quorum for async, async for quorum. What was declared before is declared again at the end. Lasts. */
     record DurabilityChanged() implements Fault {}
 
-    /** A cluster that was the standby of a server outside is declared to be nobody's any more, and clients write to it from then on. */
+    /** A standby cluster is promoted, and clients write to it from then on. */
     record ClusterPromoted() implements Fault {}
 
     /** An operator gives a command. A plan with one is a trial of operations, which lasts until they have ended. */
@@ -297,36 +304,35 @@ public sealed interface Fault {
     /** Every step of an upgrade, adoption, release, backup or restore fails on that host. Lasts. */
     record StepFails(Target target) implements OnNodes {}
 
-    // The server outside that a standby cluster follows
+    // The external upstream of a standby cluster
 
     /** Nothing reaches it, nothing leaves it. Lasts. */
     record UpstreamCutOff() implements OnUpstream {}
 
-    /** Its host is gone; it runs again soon after that is back. Lasts. */
+    /** Its host crashes; the server runs again soon after the end. Lasts. */
     record UpstreamCrashed() implements OnUpstream {}
 
-    /** Another has taken its place, at the same address, on a timeline of its own; {@code behind}: it lacks the last of the WAL. */
+    /** Another server replaces it at the same address, on a new timeline. {@code behind}: it lacks the latest WAL. */
     record UpstreamReplaced(boolean behind) implements OnUpstream {}
 
-    /** What hits that server. */
+    /** A fault of the external upstream. */
     sealed interface OnUpstream extends Fault {}
 
-    /** What hits nodes. */
+    /** A fault of the nodes that its target selects. */
     sealed interface OnNodes extends Fault {
         Target target();
     }
 
-    /** Whether it can happen only where a cluster is a standby of a server outside. */
+    /** Whether it applies only to a standby cluster. */
     default boolean needsUpstream() {
         return this instanceof OnUpstream || this instanceof ClusterPromoted;
     }
 
-    /** How long something that is over at once can go on to cost, in nanoseconds. */
+    /** How long the effect of an instantaneous fault can last, in nanoseconds. */
     default long costsNanos() {
         return 0;
     }
 
-    /** What is known of all faults like this one. */
     default FaultKind kind() {
         return FaultKind.of(getClass());
     }

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.fault;
 
-/** What part of the world a fault is in. */
+/** The component that a fault affects. */
 public enum FaultArea {
     POSTGRES("PostgreSQL: crashes, hangs, disk and replication faults"),
     NODE("hosts and agents: crashes, freezes, clocks"),
@@ -16,7 +16,7 @@ public enum FaultArea {
         this.sentence = sentence;
     }
 
-    /** What it is, for people. */
+    /** A description for users. */
     public String sentence() {
         return sentence;
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What is known of all faults of one class: its word, its part of the world, how long it lasts, and how one is drawn. */
+/** The properties of one kind of fault: its name, area and duration, and how it is drawn. */
 public enum FaultKind {
     POSTMASTER_KILLED(
             FaultArea.POSTGRES, Fault.PostmasterKilled.class, draw -> new Fault.PostmasterKilled(draw.target())),
@@ -201,15 +201,15 @@ public enum FaultKind {
     private final double leastSeconds;
     private final double mostSeconds;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a function that holds nothing
+    @SuppressWarnings("ImmutableEnumChecker") // a stateless function
     private final Function<Draw, Fault> drawn;
 
-    /** Something that is over at once. */
+    /** An instantaneous fault. */
     FaultKind(FaultArea area, Class<? extends Fault> type, Function<Draw, Fault> drawn) {
         this(area, type, 0, 0, drawn);
     }
 
-    /** Something that lasts so long, when it is no blip. */
+    /** A fault that lasts for a time in this range, unless it is a blip. */
     FaultKind(
             FaultArea area,
             Class<? extends Fault> type,
@@ -227,12 +227,11 @@ public enum FaultKind {
         return BY_TYPE.get(type);
     }
 
-    /** The one of that word. */
+    /** The kind with that name. */
     public static Optional<FaultKind> of(String word) {
         return Optional.ofNullable(BY_WORD.get(word));
     }
 
-    /** All that are in that part of the world. */
     public static List<FaultKind> in(FaultArea area) {
         return Arrays.stream(values()).filter(kind -> kind.area == area).toList();
     }
@@ -250,7 +249,7 @@ public enum FaultKind {
         return type;
     }
 
-    /** Whether it goes on until it is ended; the others are over at once. */
+    /** Whether it lasts until it is ended, as opposed to being instantaneous. */
     public boolean lasts() {
         return mostSeconds > 0;
     }

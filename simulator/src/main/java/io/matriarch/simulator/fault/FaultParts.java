@@ -5,12 +5,12 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 
-/** The parts that a fault's record is made of: the only place that takes faults apart and puts them together by name. */
+/** Reads and builds the records of faults by reflection. */
 final class FaultParts {
 
     private FaultParts() {}
 
-    /** One of them: a {@link Target}, a command, a {@code double} or a {@code boolean}. */
+    /** One component: a {@link Target}, a command, a {@code double} or a {@code boolean}. */
     record Part(RecordComponent component) {
 
         String name() {
@@ -37,7 +37,7 @@ final class FaultParts {
     /**
      * The fault of these values.
      *
-     * @throws IllegalArgumentException when one is out of its range, with a sentence that says so
+     * @throws IllegalArgumentException if a value is out of range
      */
     static Fault build(FaultKind kind, List<Object> values) {
         var types = of(kind).stream().map(Part::type).toArray(Class<?>[]::new);

@@ -7,12 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Everything that goes wrong in a trial. After {@code lasts} of the last one, or when the time for faults is over, all heals.
+ * All faults of a trial. Everything heals when the last one ends, or when the time for faults is over.
  *
  * @param nodes how many instances the cluster has, {@value #LEAST_NODES} to {@value #MOST_NODES}
- * @param offline how many of them, the last ones, are declared offline: they follow and never lead; two are left that may
- * @param standbyCluster whether it is a standby of a server outside, until somebody declares it to be none any more
- * @param whileBuilding whether the faults begin with the trial; otherwise they do when the cluster is whole
+ * @param offline how many instances, the last ones, are declared offline and are never promoted; at least two are not
+ * @param standbyCluster whether it starts as a standby cluster of an external upstream
+ * @param whileBuilding whether the faults begin during bootstrap, instead of when the cluster is ready
  * @param faults by time
  * @param zones of its hosts
  * @param sync its settings of synchronous replication
@@ -66,7 +66,7 @@ public record FaultPlan(
         this(nodes, offline, standbyCluster, whileBuilding, faults, ZoneLayout.NONE);
     }
 
-    /** Faults that begin when the cluster is whole, all of whose instances may lead. */
+    /** Faults that begin when the cluster is ready, with no offline instance. */
     public FaultPlan(int nodes, List<PlannedFault> faults) {
         this(nodes, 0, false, false, faults);
     }
@@ -86,7 +86,7 @@ public record FaultPlan(
         return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, faults, zones, other);
     }
 
-    /** The plan for a cluster of another size, all of whose instances may lead. */
+    /** The plan for a cluster of another size, with no offline instance. */
     public FaultPlan on(int otherNodes) {
         return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults, zones, sync);
     }

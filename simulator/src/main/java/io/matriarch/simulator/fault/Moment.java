@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A moment in a change of leaders. What goes wrong just then is what nobody has thought of, and no clock hits it but by chance. */
+/** A step of a change of primary or of an operation. A fault at a random time would rarely hit it. */
 public enum Moment {
-    /** The journal has a change of leaders. */
+    /** The journal records the start of a change of primary. */
     DECIDED,
-    /** An agent has a new promise on its disk. */
+    /** An agent has persisted a new state. */
     PLEDGED,
-    /** The journal says that the old leader has stopped for its successor. */
+    /** The journal records that the old primary has stopped for its successor. */
     HANDED_OVER,
     /** PostgreSQL accepts no writes any more. */
     WRITES_ENDED,
     /** The leader key is free. */
     KEY_GONE,
-    /** Somebody has taken the leader key. */
+    /** An instance has acquired the leader key. */
     KEY_TAKEN,
     /** PostgreSQL accepts writes. */
     PROMOTED,
-    /** The journal says who leads. */
+    /** The journal records the new primary. */
     COMPLETED,
-    /** The change was given up. */
+    /** The change was aborted. */
     ABANDONED,
     /** A standby streams. */
     STREAMING,
@@ -82,7 +82,7 @@ public enum Moment {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The one with that word. */
+    /** The step with that name. */
     static Optional<Moment> of(String word) {
         return Arrays.stream(values())
                 .filter(moment -> moment.word().equals(word))

@@ -1,12 +1,12 @@
 package io.matriarch.simulator.fault;
 
 /**
- * One reason why a plan is refused.
+ * One reason why a plan is invalid.
  *
- * @param file where it stands
+ * @param file the file's name
  * @param path inside the file, such as {@code faults[2].rate}; empty when it could not be read that far
- * @param value what stands there; empty when nothing does
- * @param rule what should stand there
+ * @param value the invalid value; empty if it is missing
+ * @param rule what is expected
  */
 public record PlanError(String file, String path, String value, String rule) {
 

@@ -52,7 +52,6 @@ public final class PlanFile {
 
     private PlanFile() {}
 
-    /** Reads a file. */
     public static PlanReading load(Path file) {
         try {
             return read(file.toString(), Files.readString(file));
@@ -62,11 +61,7 @@ public final class PlanFile {
         }
     }
 
-    /**
-     * Reads a text.
-     *
-     * @param file where it comes from, for what is said about it
-     */
+    /** Parses a plan; {@code file} is its name in error messages. */
     public static PlanReading read(String file, String text) {
         var errors = new ArrayList<PlanError>();
         try {
@@ -82,7 +77,7 @@ public final class PlanFile {
         }
     }
 
-    /** The text of a file, a fault a line. */
+    /** The text of a plan file, with one fault on each line. */
     public static String write(StoredPlan plan) {
         var text = new StringJoiner(",\n  ", "{\n  ", "\n}\n");
         tree(plan).forEachEntry((name, value) -> text.add("%s : %s".formatted(inline(name), lines(value))));
@@ -106,7 +101,7 @@ public final class PlanFile {
         }
     }
 
-    /** The same as a tree, to be part of something larger. */
+    /** The plan as a JSON tree, for embedding in a report. */
     public static ObjectNode tree(StoredPlan plan) {
         return PlanWriter.tree(MAPPER.createObjectNode(), plan);
     }

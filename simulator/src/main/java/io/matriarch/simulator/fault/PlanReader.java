@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** A tree of JSON as a plan, or every reason why it is none. */
+/** Parses a JSON tree into a plan, and collects all errors. */
 final class PlanReader {
 
     private static final List<String> FIELDS = List.of(
@@ -48,13 +48,13 @@ final class PlanReader {
     private final String file;
     private final List<PlanError> errors;
 
-    /** A reader that adds what it finds wrong to {@code errors}. */
+    /** Adds the errors that it finds to {@code errors}. */
     PlanReader(String file, List<PlanError> errors) {
         this.file = file;
         this.errors = errors;
     }
 
-    /** Empty when something is wrong. */
+    /** Empty if there is any error. */
     Optional<StoredPlan> read(JsonNode root) {
         if (!root.isObject()) {
             return refuse("", root, "expected an object with nodes and faults");
@@ -117,7 +117,7 @@ final class PlanReader {
                 : Optional.of(new Workload(rate, localClient, heavyTails));
     }
 
-    /** Whether it is one, or would have to be for what shall happen to it. */
+    /** Whether the plan declares a standby cluster, or has a fault that needs one. */
     private boolean standbyCluster(JsonNode root, List<PlannedFault> faults) {
         var declared = flag("standby_cluster", root.path("standby_cluster"));
         var needing = faults.stream()

@@ -7,13 +7,13 @@ import java.util.Optional;
 /**
  * A fault at its time.
  *
- * @param at since the cluster was whole, or since the trial began when the plan is for building it
- * @param lasts for those that last; nothing for those that are over at once
- * @param upon what it waits for from {@code at} on: it comes with the next of these, or never; empty when it comes at once
+ * @param at since the cluster became ready, or since the start of the trial for faults during bootstrap
+ * @param lasts zero for an instantaneous fault
+ * @param upon the trigger that it waits for from {@code at} on, which may never occur; empty if it starts at {@code at}
  */
 public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cue> upon) {
 
-    /** Nothing is planned for later, and nothing lasts longer: no trial does. */
+    /** The limit of {@code at} and {@code lasts}, which is longer than any trial. */
     public static final Duration LATEST = Duration.ofHours(1);
 
     /** A disk or a process that stalls for no longer than this is slow, and has not failed. */
@@ -24,7 +24,7 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
         Require.that(isWithinReach(lasts), "lasts %s must be from 0s to %s", lasts, LATEST);
     }
 
-    /** One that waits for nothing. */
+    /** One without a trigger. */
     public PlannedFault(Duration at, Duration lasts, Fault fault) {
         this(at, lasts, fault, Optional.empty());
     }
@@ -33,7 +33,7 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
         return !duration.isNegative() && duration.compareTo(LATEST) <= 0;
     }
 
-    /** Something that is over at once. */
+    /** An instantaneous fault. */
     public static PlannedFault at(Duration at, Fault fault) {
         return new PlannedFault(at, Duration.ZERO, fault);
     }
@@ -43,22 +43,22 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
         return Stalls.KINDS.contains(fault.kind()) && lasts.compareTo(LONGEST_STALL) <= 0;
     }
 
-    /** When it is over, since the faults began; at the earliest, when it waits for something. */
+    /** When it ends, on the scale of {@code at}; with a trigger, the earliest such time. */
     public Duration until() {
         return at.plus(lasts);
     }
 
-    /** The same at another time. */
+    /** A copy with another start. */
     public PlannedFault at(Duration other) {
         return new PlannedFault(other, lasts, fault, upon);
     }
 
-    /** The same for another time. */
+    /** A copy with another duration. */
     public PlannedFault lasting(Duration other) {
         return new PlannedFault(at, other, fault, upon);
     }
 
-    /** The same, as soon after that as the cue says. */
+    /** A copy with that trigger. */
     PlannedFault upon(Cue cue) {
         return new PlannedFault(at, lasts, fault, Optional.of(cue));
     }

@@ -140,7 +140,11 @@ public record Profile(
                 .toList();
     }
 
-    /** @throws IllegalArgumentException if there is no such profile; the message lists the valid names */
+    /**
+     * The profile of that name.
+     *
+     * @throws IllegalArgumentException if there is no such profile; the message lists the valid names
+     */
     public static Profile named(String name) {
         var profile = ALL.get(name);
         Require.that(

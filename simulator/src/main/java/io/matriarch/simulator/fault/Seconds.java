@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: {@code 12.345s}, {@code 200ms}; ISO 8601's {@code PT12.345S} is understood too. */
+/** Durations as users write them: {@code 12.345s}, {@code 200ms}, or ISO 8601's {@code PT12.345S}. */
 public final class Seconds {
 
     static final String RULE = "expected a duration such as 12.345s, 200ms or PT12.345S";
@@ -24,7 +24,7 @@ public final class Seconds {
         return seconds.toPlainString() + "s";
     }
 
-    /** What was written; empty when it is no duration. Below a nanosecond it is rounded. */
+    /** Parses a duration, rounded to nanoseconds; empty if it is invalid. */
     public static Optional<Duration> read(String text) {
         var matcher = FORM.matcher(text);
         if (matcher.matches()) {

@@ -20,7 +20,7 @@ final class Stalls {
 
     private Stalls() {}
 
-    /** As many as fit into {@code room}. */
+    /** As many as fit into the fault window. */
     static List<PlannedFault> draw(List<FaultKind> kinds, Chance chance, Duration room) {
         var stalls = new ArrayList<PlannedFault>();
         var free = Duration.ZERO;

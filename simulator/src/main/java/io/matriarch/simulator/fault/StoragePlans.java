@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Plans in which the disk of one host lies, mostly when its WAL is about to be relied on. */
+/** Plans in which one host's disk loses or damages WAL, mostly just before that WAL is needed. */
 final class StoragePlans {
     static final List<FaultKind> KINDS =
             List.of(FaultKind.WAL_DAMAGED, FaultKind.WAL_MISSING, FaultKind.WAL_EMPTIED, FaultKind.OLDER_COPY);
@@ -22,7 +22,7 @@ final class StoragePlans {
         var at = draw.moment(LEAD_TIME, LEAD_TIME.multipliedBy(2));
         var faults = new ArrayList<PlannedFault>();
         if (draw.coin()) {
-            // Then the disk that lies may be the only one to have acknowledged a commit.
+            // The faulty disk may then be the only one to have acknowledged a commit.
             faults.add(new PlannedFault(
                     at.minus(draw.moment(SHORTEST, Duration.ofMillis(1_500))),
                     LEAD_TIME,

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A plan as it lies in a file, with what one has to know to run it again.
+ * A plan with everything that is needed to run it again.
  *
  * @param name of a regression
- * @param why what it once showed
- * @param profile it was drawn from
- * @param seed of everything that is not in the plan
+ * @param why the bug or requirement that it covers
+ * @param profile the profile that it was drawn from
+ * @param seed of all random choices that the plan does not fix
  * @param rto {@code pg_rto} of the cluster, where it is not the default
  * @param rpoBytes {@code pg_rpo} of the cluster, where it is not the default
  * @param workload of its trial; without one no client runs on the primary's host
@@ -25,7 +25,7 @@ public record StoredPlan(
         FaultPlan plan,
         Optional<Workload> workload) {
 
-    /** One that says nothing of the workload. */
+    /** One without a workload. */
     public StoredPlan(
             Optional<String> name,
             Optional<String> why,
@@ -37,7 +37,7 @@ public record StoredPlan(
         this(name, why, profile, seed, rto, rpoBytes, plan, Optional.empty());
     }
 
-    /** The plan of a seed, with nothing to say about it. */
+    /** A plan with only its seed. */
     public static StoredPlan of(long seed, FaultPlan plan) {
         return new StoredPlan(
                 Optional.empty(),

@@ -1,12 +1,14 @@
 package io.matriarch.simulator.fault;
 
-/** Whom a fault hits; found out when it begins, so that a plan says what is meant whoever leads by then. */
+/**
+ * The nodes that a fault hits. They are chosen when it begins, so a plan does not depend on which instance is primary.
+ */
 public enum Target {
-    /** Who accepts writes; the one who did last, when nobody does. */
+    /** The instance that accepts writes, or else the one that did last. */
     LEADER,
-    /** The standby that is about to lead; while none is, that would be promoted: of those that stream, the one with the most WAL. */
+    /** The standby that is being promoted, or else the streaming one with the most WAL. */
     CANDIDATE,
-    /** Another standby than {@link #CANDIDATE}; the same when there is one standby only. */
+    /** A standby other than {@link #CANDIDATE}, unless there is only one. */
     STANDBY,
     /** Every node. */
     ALL,

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A disk of a host's own: a file with a file system in it, so that it can be full, or not answer, while all others do. */
+/** A host's own disk: a loop-mounted file system, so that it can fill up or hang independently of the others. */
 final class Disk {
 
     private static final long BYTES = 3L << 30;
@@ -27,7 +27,7 @@ final class Disk {
         this.mountPoint = mountPoint;
     }
 
-    /** A new one, mounted; it takes as much room of the machine's as is written to it. */
+    /** Creates and mounts a sparse image. */
     static Disk create(Path image, Path mountPoint) {
         try (var file = FileChannel.open(image, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             file.write(java.nio.ByteBuffer.wrap(new byte[] {0}), BYTES - 1);
@@ -40,7 +40,7 @@ final class Disk {
         return new Disk(image, mountPoint);
     }
 
-    /** Takes away those that a killed process has left: {@code root} and its id begin where they are. */
+    /** Unmounts the disks that a killed run has left under {@code root-PID}. */
     static void removeOrphans(String root) {
         var left = Pattern.compile(" (" + Pattern.quote(root) + "-(\\d+)/\\S+) ");
         try (var mounts = Files.lines(Path.of("/proc/mounts"))) {
@@ -54,7 +54,7 @@ final class Disk {
         }
     }
 
-    /** Takes, or gives back, all the room that is left; while every write waits, so does that. */
+    /** Fills or frees the remaining space. On a frozen disk that happens after the thaw. */
     void fill(boolean full) {
         wantsFull = full;
         fillAsWanted();
@@ -82,29 +82,29 @@ final class Disk {
         }
     }
 
-    /** Lets every write and every fsync wait. */
+    /** Blocks every write and fsync while frozen. */
     void freeze(boolean frozen) {
         Programs.output(List.of("fsfreeze", frozen ? "--freeze" : "--unfreeze", mountPoint.toString()));
         this.frozen = frozen;
         fillAsWanted();
     }
 
-    /** As soon as nobody needs it any more. */
+    /** Unmounts lazily. */
     private static void unmount(String mountPoint) {
         try {
             Programs.output(List.of("umount", "--lazy", mountPoint));
         } catch (InstallationFailure wasNot) {
-            // Another one was faster.
+            // It is already unmounted.
         }
     }
 
-    /** Takes it away with all that is on it. */
+    /** Unmounts and deletes it. */
     void remove() {
         unmount(mountPoint.toString());
         try {
             Files.deleteIfExists(image);
         } catch (IOException left) {
-            // It is found by who looks for what is left.
+            // The search for leftovers reports it.
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The members of etcd, each on a host of its own, and what can happen to them. */
+/** The members of etcd, each on its own host, and their faults. */
 public final class EtcdServers {
 
     private final Etcd etcd;
@@ -22,7 +22,7 @@ public final class EtcdServers {
         etcd.start();
     }
 
-    /** All of them answer nobody; or go on. */
+    /** Stops or resumes all members. */
     public void freeze(boolean frozen) {
         for (var member : members) {
             for (var pid : Namespaces.processes(member.name())) {
@@ -35,11 +35,11 @@ public final class EtcdServers {
         try {
             Programs.output(List.of("kill", "-" + name, Long.toString(pid)));
         } catch (InstallationFailure ended) {
-            // It has no need of it.
+            // The process has already exited.
         }
     }
 
-    /** Kills all but one member; or starts them again with what they had. */
+    /** Kills all members but one, or restarts them with their data. */
     public void loseQuorum(boolean lost) {
         for (var member : members.subList(1, members.size())) {
             if (lost) {
@@ -50,7 +50,7 @@ public final class EtcdServers {
         }
     }
 
-    /** Another member leads. Whether there was one that could. */
+    /** Moves etcd's leadership to another member, and returns whether that succeeded. */
     public boolean changeLeader() {
         for (var member : members) {
             for (var other : members) {
@@ -74,7 +74,7 @@ public final class EtcdServers {
         }
     }
 
-    /** Who holds the leader key of the cluster in that namespace; nothing when nobody does, or etcd does not say. */
+    /** The value of the leader key; empty if it is free or etcd does not answer. */
     public String holder(String key) {
         var urls = members.stream().map(Etcd.Member::url).collect(Collectors.joining(","));
         try {

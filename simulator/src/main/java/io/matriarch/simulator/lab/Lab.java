@@ -29,8 +29,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * A whole cluster on hosts of its own, built as an operator builds one: over SSH, by an inventory. From {@link #build} to
- * {@link #close}, after which no process, namespace or file of it is left, unless its logs are to be kept.
+ * A real cluster on its own hosts, built over SSH from an inventory. {@link #close} removes all its processes,
+ * namespaces and files, except logs that are to be kept.
  */
 public final class Lab implements AutoCloseable {
 
@@ -81,17 +81,17 @@ public final class Lab implements AutoCloseable {
     }
 
     /**
-     * Makes it from the ground up.
+     * Builds the hosts and the cluster.
      *
-     * @param told hears of each step
-     * @throws InstallationFailure when it cannot be made, with the reason for people
+     * @param told receives a message for each step
+     * @throws InstallationFailure if that fails, with the reason
      */
     public static Lab build(Net net, ClusterSettings settings, int nodes, Time time, Consumer<String> told)
             throws InterruptedException {
         return build(OrchestratorProcess.ownJar(), net, settings, nodes, time, told);
     }
 
-    /** The same with the orchestrator of {@code jar}; when it is started again, it is of this build. */
+    /** The same with the orchestrator of {@code jar}. After a restart the orchestrator is of this build. */
     public static Lab build(Path jar, Net net, ClusterSettings settings, int nodes, Time time, Consumer<String> told)
             throws InterruptedException {
         return build(jar, "", net, settings, nodes, time, told);
@@ -214,7 +214,7 @@ public final class Lab implements AutoCloseable {
         labHost.bootFirst();
     }
 
-    /** The newest that is installed. */
+    /** The newest installed psql. */
     private static Path psql() {
         try (var versions = Files.list(POSTGRES)) {
             return versions.map(version -> version.resolve("bin/psql"))
@@ -226,7 +226,7 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    /** Whether one leads and all others stream from it, as the orchestrator says, with nothing under way. */
+    /** Whether the orchestrator reports a primary, streaming standbys and no operation in progress. */
     public boolean isWell() {
         try {
             var cluster = api.cluster();
@@ -267,7 +267,7 @@ public final class Lab implements AutoCloseable {
         return members.stream().map(Etcd.Member::url).toList();
     }
 
-    /** Where etcd can be reached, for whoever cuts ways to it. */
+    /** The addresses of etcd's members, for partitions. */
     public List<String> etcdAddresses() {
         return members.stream().map(Etcd.Member::address).toList();
     }
@@ -297,17 +297,17 @@ public final class Lab implements AutoCloseable {
         children.start("unit-" + host.instance(), workplace.root(), command);
     }
 
-    /** Who holds the leader key; nothing when nobody does, or etcd does not say. */
+    /** The holder of the leader key; empty if it is free or etcd does not answer. */
     public String holder() {
         return etcd.holder("%s%s/leader".formatted(settings.namespace(), LabFiles.CLUSTER));
     }
 
-    /** Where a client finds the database on a host. */
+    /** The JDBC URL of the database on a host. */
     public String url(LabHost host) {
         return "jdbc:postgresql://%s:%d/%s".formatted(host.address(), settings.port(), LabFiles.CLIENTS);
     }
 
-    /** Where a client on the host itself does. */
+    /** The Unix socket for a client on that host. */
     public Path socket(LabHost host) {
         return host.sockets().resolve(".s.PGSQL." + settings.port());
     }
@@ -329,7 +329,7 @@ public final class Lab implements AutoCloseable {
         return keptLogs.get();
     }
 
-    /** Also for somebody who was interrupted: he stays so. */
+    /** Also works on an interrupted thread, and keeps its interrupt flag. */
     @Override
     public void close() {
         var interrupted = Thread.interrupted();
@@ -363,7 +363,7 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    /** False if some have stayed where they were. */
+    /** Returns false if some files could not be moved. */
     private boolean moveRecords(Path directory) {
         try (var logs = Files.list(workplace.logs())) {
             for (var log : logs.toList()) {

@@ -65,8 +65,8 @@ final class LabFiles {
     /**
      * The orchestrator's configuration, in HOCON.
      *
-     * @param user of the operating system, whom the nodes' processes belong to
-     * @param javaHome a Java that the agents can run, or nothing: then they look for one
+     * @param user the operating system user of the nodes' processes
+     * @param javaHome the agents' Java; empty to let them search for one
      */
     static String configuration(
             Net net, Workplace workplace, String user, List<Etcd.Member> etcd, String javaHome, String token) {

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** A database host: real processes in a namespace, with a disk of their own, and what can happen to them. */
+/** A database host with real processes in a network namespace and its own disk, and its faults. */
 public final class LabHost {
 
     private static final int ROUNDS = 5;
@@ -69,39 +69,39 @@ public final class LabHost {
         return host.instance().value();
     }
 
-    /** For the first time; returns when sshd listens. */
+    /** Boots it for the first time, and returns when sshd listens. */
     void bootFirst() throws InterruptedException {
         sshd.start(host);
     }
 
-    /** sshd is started; whoever can reach the host can log in soon. */
+    /** Starts sshd without waiting for it. */
     public void boot() {
         sshd.launch(host);
     }
 
-    /** Every process ends. Whose peers are not to be told of it has to pull the cable first. */
+    /** Kills every process. Call {@link #cut} first if peers must not see the connections close. */
     public void crash() {
         Namespaces.killAll(namespace);
     }
 
-    /** Pulls the cable, or puts it in again. */
+    /** Takes its network link down, or up again. */
     public void cut(boolean cut) {
         namespaces.plug(namespace, !cut);
     }
 
-    /** Lets nothing pass to, or from, that address; or lets it pass again. */
+    /** Adds or removes a rule that drops packets to or from that address. */
     public void drop(String address, boolean outgoing, boolean drop) {
         var rule = outgoing ? List.of("OUTPUT", "-d", address) : List.of("INPUT", "-s", address);
         Namespaces.filter(namespace, drop, and(rule, "-j", "DROP"));
     }
 
-    /** Lets nothing leave, or nothing come; or lets it pass again. */
+    /** Adds or removes a rule that drops all outgoing or all incoming packets. */
     public void dropAll(boolean outgoing, boolean drop) {
         var rule = outgoing ? List.of("OUTPUT", "-o", "eth0") : List.of("INPUT", "-i", "eth0");
         Namespaces.filter(namespace, drop, and(rule, "-j", "DROP"));
     }
 
-    /** Loses every packet from elsewhere with that probability; or none any more. */
+    /** Adds or removes a rule that drops incoming packets with that probability. */
     public void lose(double probability, boolean lose) {
         Namespaces.filter(
                 namespace,
@@ -120,7 +120,7 @@ public final class LabHost {
                         "DROP"));
     }
 
-    /** Lets PostgreSQL on this host reach no other one; or lets it again. */
+    /** Adds or removes a rule that rejects connections to other hosts' PostgreSQL. */
     public void refusePostgres(int port, boolean refuse) {
         Namespaces.filter(
                 namespace,
@@ -142,12 +142,12 @@ public final class LabHost {
         disk.freeze(frozen);
     }
 
-    /** Lets those end who wait for it. */
+    /** Thaws the disk, so that blocked processes can exit. */
     void thawDisk() {
         try {
             disk.freeze(false);
         } catch (InstallationFailure wasNotFrozen) {
-            // As it should be.
+            // The usual case.
         }
     }
 
@@ -155,7 +155,7 @@ public final class LabHost {
         disk.remove();
     }
 
-    /** What PostgreSQL and the agent have logged goes there, before the disk does. */
+    /** Copies the logs of PostgreSQL and the agent to {@code directory}, before the disk is removed. */
     void saveLogs(Path directory) {
         var home = workplace.node(host.instance());
         for (var part : List.of("logs", "agent")) {
@@ -178,7 +178,7 @@ public final class LabHost {
                 && !String.valueOf(file.getFileName()).matches("(matriarch|runtime)-.*|\\.?config\\.json.*");
     }
 
-    /** {@code kill -9} of the postmaster; PostgreSQL's other processes end when they notice. Whether there was one. */
+    /** {@code kill -9} of the postmaster; the other processes exit when they notice. Returns whether there was one. */
     public boolean killPostmaster() {
         var postmaster = NodeProcesses.postmaster(workplace.postmasterPid(host.instance()));
         return postmaster.isPresent()
@@ -192,7 +192,7 @@ public final class LabHost {
         signalAll(hung, process -> isPostgres(process.pid()));
     }
 
-    /** {@code kill -9} of the agent, not of its deadman; returns when it is gone. */
+    /** {@code kill -9} of the agent, not of its watchdog; returns when it has exited. */
     public void killAgent() {
         kill(agents());
     }
@@ -206,7 +206,7 @@ public final class LabHost {
         return !agents().isEmpty();
     }
 
-    /** {@code kill -9}; returns when it is gone, if that does not take long. */
+    /** {@code kill -9} of the watchdog; waits up to a second for its exit. */
     public void killDeadman() {
         kill(matching(NodeProcesses::isDeadman));
     }
@@ -221,14 +221,14 @@ public final class LabHost {
             try {
                 process.onExit().get(LAST_BREATH_SECONDS, TimeUnit.SECONDS);
             } catch (TimeoutException | ExecutionException waitsForADiskThatDoesNotAnswer) {
-                // It ends as soon as that does.
+                // It exits when the disk responds again.
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    /** SIGSTOP to everything, or SIGCONT: as if the machine stood still, but that its kernel still answers. */
+    /** SIGSTOP or SIGCONT to all processes. Unlike in a paused machine, the kernel still answers. */
     public void stall(boolean stalled) {
         signalAll(stalled, _ -> true);
     }
@@ -237,7 +237,7 @@ public final class LabHost {
         return matching(process -> NodeProcesses.isAgent(process) && !NodeProcesses.isDeadman(process));
     }
 
-    /** Over and over, until nobody was born meanwhile. */
+    /** Repeats until no new process has appeared. */
     private void signalAll(boolean stop, Predicate<ProcessHandle> which) {
         var before = List.<ProcessHandle>of();
         for (var round = 0; round < ROUNDS; round++) {
@@ -256,7 +256,7 @@ public final class LabHost {
         try {
             Programs.output(command);
         } catch (InstallationFailure someHaveEnded) {
-            // The others have got it.
+            // The other processes have received the signal.
         }
     }
 
@@ -297,7 +297,7 @@ public final class LabHost {
         return workplace.node(host.instance()).resolve("sockets");
     }
 
-    /** What PostgreSQL on this host answers its superuser, asked on the host itself; empty when it does not within seconds. */
+    /** Runs SQL on this host as the superuser; empty if it fails or takes more than 5 s. */
     public Optional<String> ask(String sql) {
         var command = account.running(List.of(
                 "timeout",
@@ -320,7 +320,7 @@ public final class LabHost {
         }
     }
 
-    /** How PostgreSQL on this host came to a timeline, as its own file says it; empty when there is none. */
+    /** The history file of a timeline; empty if there is none. */
     public Optional<String> historyOf(int timeline) {
         var file = workplace.node(host.instance()).resolve("data/pg_wal").resolve("%08X.history".formatted(timeline));
         try {

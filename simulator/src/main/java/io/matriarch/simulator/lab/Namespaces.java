@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Hosts as network namespaces, each with a cable to one switch, and this machine itself with one, too. They share files and the
- * process table; what runs in one is found by its namespace.
+ * Hosts as network namespaces, each linked to one bridge, as is this machine. They share files and the process table,
+ * so a host's processes are found by their namespace.
  */
 final class Namespaces implements AutoCloseable {
 
@@ -31,9 +31,9 @@ final class Namespaces implements AutoCloseable {
     }
 
     /**
-     * An empty switch, and this machine's cable to it. What a killed run of the same name has left is removed first.
+     * Creates the bridge and this machine's link to it, after removing what a killed run of the same name has left.
      *
-     * @throws InstallationFailure when another laboratory of that name stands on this machine
+     * @throws InstallationFailure if another lab of that name is running on this machine
      */
     static Namespaces claim(Net net) {
         var file = LOCKS.resolve("matriarch-lab-%s.lock".formatted(net.prefix()));
@@ -67,7 +67,7 @@ final class Namespaces implements AutoCloseable {
         ip("-n", sw, "link", "set", "v-clients", "master", "br0", "up");
     }
 
-    /** One more host, with its cable plugged in. */
+    /** Adds a host and links it to the bridge. */
     void add(String name, String address) {
         ip("netns", "add", name);
         ip("-n", name, "link", "set", "lo", "up");
@@ -77,12 +77,12 @@ final class Namespaces implements AutoCloseable {
         ip("-n", name, "link", "set", "eth0", "up");
     }
 
-    /** What a command has to begin with, to be run on that host, where {@code /etc/netns/NAME} takes the place of files in {@code /etc}. */
+    /** The prefix that runs a command on that host, where {@code /etc/netns/NAME} overrides files in {@code /etc}. */
     static List<String> inside(String name) {
         return List.of("ip", "netns", "exec", name);
     }
 
-    /** The host's cable, at the switch: no packet comes or goes, and nobody is told. */
+    /** Sets the host's link up or down at the bridge. Peers are not notified. */
     void plug(String name, boolean in) {
         ip("-n", net.switchName(), "link", "set", cable(name), in ? "up" : "down");
     }
@@ -91,7 +91,7 @@ final class Namespaces implements AutoCloseable {
         return "v" + name.substring(name.indexOf('-'));
     }
 
-    /** A rule of the host's packet filter; {@code add} or take it away again. */
+    /** Adds or removes an iptables rule on the host. */
     static void filter(String name, boolean add, List<String> rule) {
         var command = new ArrayList<>(inside(name));
         command.addAll(List.of("iptables", "-w", add ? "-A" : "-D"));
@@ -109,7 +109,7 @@ final class Namespaces implements AutoCloseable {
                 .toList();
     }
 
-    /** Kills every process on that host, those that are born meanwhile, too. */
+    /** Kills every process on that host, including those that start meanwhile. */
     static void killAll(String name) {
         for (var round = 0; round < ROUNDS; round++) {
             var all = processes(name);
@@ -129,7 +129,7 @@ final class Namespaces implements AutoCloseable {
                 .filter(name -> name.startsWith(net.prefix() + "-"))
                 .toList();
         ours.forEach(Namespaces::killAll);
-        // Before the other end of it: with that it would go by itself, at some time or other.
+        // Deleted explicitly, because the kernel removes it only some time after its peer.
         if (Programs.output(List.of("ip", "-o", "link", "show")).contains(" " + net.deviceOfClients() + "@")) {
             ip("link", "del", net.deviceOfClients());
         }

@@ -3,14 +3,13 @@ package io.matriarch.simulator.lab;
 import io.matriarch.protocol.Require;
 
 /**
- * What the hosts of a laboratory are called and where they are, so that several can stand side by side.
+ * The names and addresses of a lab's hosts, which let several labs run side by side.
  *
  * @param prefix of the names of namespaces and of the one device outside of them
  * @param range the first three bytes of every address, in a private network
  */
 public record Net(String prefix, String range) {
 
-    /** Where nobody says anything else. */
     public static final Net USUAL = new Net("mx", "10.99.0");
 
     private static final int FIRST_ETCD = 2;
@@ -33,12 +32,12 @@ public record Net(String prefix, String range) {
         return new Net(text.substring(0, colon), text.substring(colon + 1));
     }
 
-    /** The one that all others hang on. */
+    /** The namespace of the bridge. */
     String switchName() {
         return prefix + "-sw";
     }
 
-    /** This machine's own way in, outside of every namespace: the clients'. */
+    /** This machine's link to the bridge, which the clients use. */
     String deviceOfClients() {
         return prefix + "-clients";
     }

@@ -7,7 +7,7 @@ import io.matriarch.installation.Time;
 import io.matriarch.installation.Workplace;
 import java.nio.file.Path;
 
-/** The orchestrator on its host, and what can happen to it. */
+/** The orchestrator's process on its host. */
 public final class OrchestratorServer {
 
     private final String namespace;

@@ -6,7 +6,7 @@ import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
 import java.util.Optional;
 
-/** Which faults cannot be done to real processes, and why. */
+/** Which faults cannot be injected into real processes, and why. */
 public final class Feasibility {
 
     private static final String NOBODY_OUTSIDE = "a live run has no external upstream for a standby cluster";
@@ -17,7 +17,7 @@ public final class Feasibility {
 
     private Feasibility() {}
 
-    /** Why it cannot be done as planned; empty when it can. */
+    /** Why the planned fault cannot be injected; empty if it can. */
     static Optional<String> obstacle(PlannedFault planned) {
         return planned.upon()
                 .map(cue ->
@@ -25,7 +25,7 @@ public final class Feasibility {
                 .or(() -> obstacle(planned.fault().kind()));
     }
 
-    /** Why there can be no such cluster; empty when there can. */
+    /** Why the plan's cluster cannot be built; empty if it can. */
     public static Optional<String> obstacle(FaultPlan plan) {
         if (plan.hasTwoSites()) {
             return Optional.of("a live run has one site");
@@ -42,7 +42,7 @@ public final class Feasibility {
         return plan.standbyCluster() ? Optional.of(NOBODY_OUTSIDE) : Optional.empty();
     }
 
-    /** Why it cannot be done; empty when it can. */
+    /** Why such a fault cannot be injected; empty if it can. */
     public static Optional<String> obstacle(FaultKind kind) {
         return switch (kind) {
             case POWER_LOST -> Optional.of("unsynced writes stay in this machine's page cache");
@@ -110,9 +110,9 @@ public final class Feasibility {
     }
 
     /**
-     * A profile with those of its faults that can be done.
+     * The profile with only the faults that can be injected.
      *
-     * @throws IllegalArgumentException when it has faults, and none of them can
+     * @throws IllegalArgumentException if none of its faults can be injected, or its cluster cannot be built
      */
     public static Profile possible(Profile profile) {
         var kinds = profile.kinds().stream()

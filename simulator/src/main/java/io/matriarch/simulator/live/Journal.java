@@ -26,9 +26,9 @@ final class Journal {
     }
 
     /**
-     * What is new.
+     * The events since the last call.
      *
-     * @throws InstallationFailure when the orchestrator does not answer, or says something that cannot be read
+     * @throws InstallationFailure if the orchestrator does not answer, or an event cannot be parsed
      */
     List<EventPersisted> news() {
         var news = new ArrayList<EventPersisted>();

@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What clients were told of their writes, against what is in the database afterwards. A write that was acknowledged is there; up to
- * {@code pg_rpo} bytes may be missing after a failover, any number after one that an operator forced, none otherwise. A write that
- * was refused is not there. Of one whose connection broke nothing can be said.
+ * Compares the answers that clients received with the database after a trial. An acknowledged write has to be there,
+ * except for up to {@code pg_rpo} bytes after a failover and any amount after a forced one. A refused write must not be
+ * there. One whose connection broke may be either.
  */
 final class KeptWrites {
 
@@ -38,8 +38,8 @@ final class KeptWrites {
     /**
      * Judges one trial.
      *
-     * @param found every write of it that is in the database
-     * @param history of the server that leads in the end
+     * @param found the trial's writes that are in the database
+     * @param history the timeline history of the final primary
      */
     void judge(List<Seen> seen, Set<Long> found, TimelineHistory history) {
         var lost = new ArrayList<WriteAcknowledged>();
@@ -98,7 +98,9 @@ final class KeptWrites {
                 forced ? Optional.of(Exemption.FORCED_FAILOVER.reason()) : Optional.empty()));
     }
 
-    /** From where the timeline was left to the end of its last lost write; from its first lost one when it never was. */
+    /**
+     * The bytes from the timeline's switch point, or else from its first lost write, to the end of its last lost write.
+     */
     private static long bytesOn(Timeline timeline, List<WriteAcknowledged> lost, TimelineHistory history) {
         var ends = lost.stream()
                 .filter(write -> write.timeline().equals(timeline))

@@ -8,7 +8,7 @@ import io.matriarch.simulator.lab.Lab;
 import java.util.List;
 import java.util.Optional;
 
-/** Who holds the leader key in etcd, as it tells whoever watches. */
+/** Watches the leader key in etcd and records its changes. */
 final class KeyWatch implements AutoCloseable {
 
     private final EtcdLeaderWatch watch;
@@ -20,7 +20,7 @@ final class KeyWatch implements AutoCloseable {
         var _ = watch.watch(lab.cluster(), lab.settings().namespace(), List.of(), this::hear);
     }
 
-    /** From now on the observations of another trial are added to, beginning with who holds it now. */
+    /** Records into another trial's trace from now on, beginning with the present holder. */
     synchronized void tell(Observations next) {
         observations = Optional.of(next);
         held.ifPresent(this::note);

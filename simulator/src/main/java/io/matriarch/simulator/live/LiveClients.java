@@ -19,9 +19,8 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Independent clients that write all the time, one over the network and one on the host itself for each host; every write has a number
- * that no other ever has. What those inside see is kept apart: no service depends on it, but two servers that accept writes at the same
- * time show there even when nobody else can reach one of them.
+ * Two clients for each host, one remote and one local, that write unique IDs all the time. The local clients' events
+ * are kept apart: they do not count for availability, but reveal two writable servers even if one of them is isolated.
  */
 final class LiveClients {
 
@@ -39,7 +38,7 @@ final class LiveClients {
 
     /**
      * @param numbers counts the writes of all trials
-     * @param inside what clients on the hosts see
+     * @param inside receives the local clients' events
      */
     LiveClients(Lab lab, AtomicLong numbers, Observations observations, Observations inside) {
         this.lab = lab;
@@ -48,7 +47,6 @@ final class LiveClients {
         this.inside = inside;
     }
 
-    /** Begins to write. */
     void start() {
         running = true;
         for (var host : lab.hosts()) {
@@ -61,7 +59,7 @@ final class LiveClients {
         threads.add(Thread.ofPlatform().daemon().name(name).start(writer));
     }
 
-    /** Ends it, and waits for the answer to the last write. */
+    /** Stops the clients, and waits for their last answers. */
     void stop() throws InterruptedException {
         running = false;
         for (var thread : threads) {
@@ -87,7 +85,7 @@ final class LiveClients {
         (fromInside ? inside : observations).note(happening);
     }
 
-    /** Somebody has begun to accept writes, or has ceased to. */
+    /** An instance has begun or ceased to accept writes. */
     synchronized void leads(boolean fromInside, InstanceId instance, boolean accepts) {
         if (fromInside) {
             return;
@@ -100,7 +98,7 @@ final class LiveClients {
         }
     }
 
-    /** Who accepts writes; who did last, when nobody does. */
+    /** The instance that accepts writes, or else the one that did last. */
     synchronized Optional<InstanceId> leader() {
         return lastLeader
                 .filter(leading::contains)
@@ -108,7 +106,7 @@ final class LiveClients {
                 .or(() -> lastLeader);
     }
 
-    /** Makes the table, where it is missing. */
+    /** Creates the clients' table if it is missing. */
     static void prepare(Lab lab, LabHost leader) {
         try (var connection = open(lab, leader);
                 var statement = connection.createStatement()) {

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Does planned faults to the laboratory, and ends them. On one thread. */
+/** Injects planned faults into the lab, and ends them. Not thread-safe. */
 final class LiveInjection {
 
     private final Lab lab;
@@ -38,10 +38,9 @@ final class LiveInjection {
         this.operator = new Operator(lab.api(), observations);
     }
 
-    /** A fault that has begun and is not over. */
+    /** A fault in progress. */
     private record Ongoing(PlannedFault fault, String on, Runnable end) {}
 
-    /** Lets it happen now. */
     void begin(PlannedFault planned) {
         var targets = planned.fault() instanceof Fault.OnNodes onNodes ? hostsOf(onNodes.target()) : List.<LabHost>of();
         var on = targets.stream().map(LabHost::toString).collect(Collectors.joining(", "));
@@ -49,7 +48,7 @@ final class LiveInjection {
         ongoing.add(new Ongoing(planned, on, start(planned.fault(), targets)));
     }
 
-    /** Lets it end, if it has begun and is not over. */
+    /** Ends the fault if it is in progress. */
     void end(PlannedFault planned) {
         ongoing.stream()
                 .filter(fault -> fault.fault().equals(planned))
@@ -57,7 +56,7 @@ final class LiveInjection {
                 .ifPresent(this::end);
     }
 
-    /** Lets everything that is going on end, and waits for what takes its time. */
+    /** Ends all faults, and waits for the orchestrator's restart. */
     void heal() throws InterruptedException {
         List.copyOf(ongoing).forEach(this::end);
         for (var thread : starting) {
@@ -174,7 +173,7 @@ final class LiveInjection {
                 broken -> host.refusePostgres(lab.settings().port(), broken));
     }
 
-    /** The leader first: what it writes for it is what the others can remove. */
+    /** The primary first: the others can remove WAL only after it has switched segments. */
     private void removeWalKeptFor(LabHost outrun) {
         var leader = leader();
         lab.hosts().stream()
@@ -229,7 +228,7 @@ final class LiveInjection {
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();
             } catch (InstallationFailure doesNotStart) {
-                // The cluster does not come right then, and that is told.
+                // The trial then reports that the cluster has not recovered.
             }
         }));
     }
@@ -255,7 +254,7 @@ final class LiveInjection {
                 .findFirst();
     }
 
-    /** Who is on the way to lead, as the orchestrator says if it says anything. */
+    /** The candidate of a change in progress, if the orchestrator reports one. */
     private Optional<LabHost> toLead() {
         try {
             return lab.api().cluster().operations().stream()
@@ -270,7 +269,7 @@ final class LiveInjection {
         }
     }
 
-    /** Those that have most of the leader's WAL first, as the orchestrator says if it says anything. */
+    /** The standbys by increasing lag, if the orchestrator answers. */
     private List<LabHost> standbys() {
         var leader = leader();
         var others = lab.hosts().stream().filter(host -> host != leader);

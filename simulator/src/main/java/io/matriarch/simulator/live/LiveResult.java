@@ -4,10 +4,10 @@ import io.matriarch.simulator.trial.TrialResult;
 import java.util.List;
 
 /**
- * What came of a trial on the real cluster.
+ * The result of a trial on the real cluster.
  *
- * @param notDone the faults of its plan that cannot be done to real processes, and why
- * @param isWhole whether the cluster is, so that another trial can begin
+ * @param notDone the planned faults that cannot be injected into real processes, with the reasons
+ * @param isWhole whether the cluster has recovered, so that another trial can begin
  */
 public record LiveResult(TrialResult result, List<String> notDone, boolean isWhole) {
 

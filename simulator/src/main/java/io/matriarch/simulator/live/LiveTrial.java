@@ -30,18 +30,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Runs trials on one real cluster, one after the other: breaks it as planned while clients write, heals everything, waits for it to
- * come right, and judges what was seen.
+ * Runs trials on one real cluster, one after the other: injects the planned faults while clients write, heals them,
+ * waits for the recovery, and checks the trace.
  */
 public final class LiveTrial implements AutoCloseable {
 
     private static final String PERSISTENCE_ID = "cluster|";
     private static final Duration FIRST_WRITE = Duration.ofSeconds(10);
 
-    /** What a fault does shows within this, if it does anything; longer than a report and a look take together. */
+    /** The effect of a fault shows within this time, which exceeds a health check plus a report. */
     private static final Duration SETTLING = Duration.ofSeconds(4);
 
-    /** So long the cluster has to have been whole without a break. */
+    /** How long the cluster has to be healthy without a break. */
     private static final Duration STEADY = Duration.ofSeconds(1);
 
     private static final Duration GLANCE = Duration.ofMillis(100);
@@ -54,9 +54,9 @@ public final class LiveTrial implements AutoCloseable {
     private final AtomicLong numbers = new AtomicLong();
 
     /**
-     * Trials on a cluster that is whole.
+     * The cluster has to be healthy.
      *
-     * @param patience how long it may take to come right
+     * @param patience how long its recovery may take
      */
     public LiveTrial(Lab lab, Duration patience) {
         this.lab = lab;
@@ -67,18 +67,18 @@ public final class LiveTrial implements AutoCloseable {
     }
 
     /**
-     * Runs one.
+     * Runs one trial.
      *
-     * @param seed only a name here
-     * @param listeners hear of everything, afterwards
-     * @throws InstallationFailure when the laboratory itself fails
+     * @param seed only identifies the trial
+     * @param listeners receive all events after the trial
+     * @throws InstallationFailure if the lab itself fails
      */
     public LiveResult run(FaultPlan plan, long seed, History.Listener... listeners) throws InterruptedException {
         journal.news();
         return new Run(plan, seed, List.of(listeners)).run();
     }
 
-    /** The laboratory stays. */
+    /** Leaves the lab running. */
     @Override
     public void close() {
         key.close();
@@ -132,7 +132,7 @@ public final class LiveTrial implements AutoCloseable {
             return judge();
         }
 
-        /** Something that is due. */
+        /** The start or end of a fault. */
         private record Due(Duration at, Runnable what) {}
 
         private void carryOut() throws InterruptedException {
@@ -204,7 +204,7 @@ public final class LiveTrial implements AutoCloseable {
             return new LiveResult(result(seen), notDone(), isWhole);
         }
 
-        /** Two that accept writes at the same time, one of whom nobody outside can reach. */
+        /** Checks the local clients' events for two writable servers, one of which remote clients cannot reach. */
         private void judgeInside(LiveTruth truth) {
             if (violations.stream().anyMatch(Run::isOfTwoWriters)) {
                 return;

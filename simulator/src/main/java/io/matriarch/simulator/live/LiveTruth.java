@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How things are at the end of a trial: what each server says of itself, what etcd says, and what the journal does. */
+/** The state at the end of a live trial, from each server, etcd and the journal. */
 final class LiveTruth implements Truth {
 
-    /** Whether it is a standby, from whom it streams, and on which timeline its WAL is. */
+    /** Whether it is a standby, its upstream, and its timeline. */
     private static final String QUESTION = """
             select pg_is_in_recovery(),
                 coalesce((select host(sender_host::inet) from pg_stat_wal_receiver where status = 'streaming'), ''),
@@ -29,11 +29,7 @@ final class LiveTruth implements Truth {
     private final String holder;
     private final SortedMap<InstanceId, Optional<Said>> said = new TreeMap<>();
 
-    /**
-     * What a server said.
-     *
-     * @param upstream the address from which it streams; nothing when it does not
-     */
+    /** {@code upstream} is the address that the server streams from; empty if it does not stream. */
     private record Said(boolean isStandby, String upstream, Timeline timeline) {
 
         static Said parse(String line) {
@@ -52,15 +48,15 @@ final class LiveTruth implements Truth {
     }
 
     /**
-     * As of now.
+     * Queries the lab now.
      *
-     * @param journal all of it
+     * @param journal all events
      */
     static LiveTruth of(Lab lab, List<ClusterEvent> journal) {
         return new LiveTruth(lab.hosts(), journal, lab.holder());
     }
 
-    /** The state that the journal tells; whether the orchestrator lives by the same one is asked of itself. */
+    /** The state by replay of the journal. The orchestrator's own state is verified through its API. */
     @Override
     public Optional<ClusterView> view() {
         if (journal.isEmpty()) {

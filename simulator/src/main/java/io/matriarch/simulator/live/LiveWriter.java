@@ -13,8 +13,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with a connection to one host, over the network or on the host itself, that writes there whenever that host accepts writes, and asks it every time when it did
- * not: so what all of them see together is what the system does, not how long a driver took to find the leader.
+ * A remote or local client of one host, which writes whenever that host accepts writes. With one for each host, the
+ * measured outage does not include a driver's search for the primary.
  */
 final class LiveWriter implements Runnable {
 
@@ -23,7 +23,7 @@ final class LiveWriter implements Runnable {
 
     private static final Duration INSIDE = Duration.ofMillis(30);
 
-    /** The server says that it refuses to write, or to begin: nothing was written. */
+    /** The SQLSTATE of a read-only transaction: nothing was written. */
     private static final String READ_ONLY = "25006";
 
     private static final String WRITE =
@@ -72,7 +72,7 @@ final class LiveWriter implements Runnable {
         }
     }
 
-    /** A standby is asked first: an attempt to write would fill its log with refusals. */
+    /** Asks first, because attempts to write would fill a standby's log with errors. */
     private static boolean accepts(PreparedStatement asking) throws SQLException {
         try (var answer = asking.executeQuery()) {
             return answer.next() && !answer.getBoolean(1);
@@ -97,7 +97,7 @@ final class LiveWriter implements Runnable {
         }
     }
 
-    /** With a warning it is committed here, and perhaps nowhere else: so says a server whose wait for standbys was cut short. */
+    /** A warning means that the wait for standbys was cancelled, so the commit may be only local. */
     private void onAnswer(long id, long sent, Timeline timeline, Lsn end, @Nullable SQLWarning warning) {
         if (warning != null) {
             clients.note(inside, new Happening.WriteUnknown(id, String.valueOf(warning.getMessage()), sent));

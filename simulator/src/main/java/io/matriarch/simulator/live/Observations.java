@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** What was seen in a trial, by several threads. Times count from when the trial began. */
+/** The events of a live trial, recorded by several threads. Times count from the start of the trial. */
 final class Observations {
 
     private final Ticker ticker;
@@ -24,12 +24,12 @@ final class Observations {
         this.beganNanos = beganNanos;
     }
 
-    /** Others of the same trial. */
+    /** Another trace with the same start time. */
     Observations beside() {
         return new Observations(ticker, beganNanos);
     }
 
-    /** All of these and of others, in order. */
+    /** The events of both traces, by time. */
     List<Seen> inOrderWith(Observations others) {
         var both = new ArrayList<>(all);
         both.addAll(others.all);
@@ -37,7 +37,7 @@ final class Observations {
         return both;
     }
 
-    /** Something, and when. */
+    /** An event and its time. */
     record Seen(long atNanos, Happening happening) {}
 
     /** Now, since the trial began. */
@@ -45,7 +45,7 @@ final class Observations {
         return ticker.nanos() - beganNanos;
     }
 
-    /** It has just happened. */
+    /** Records an event at the present time. */
     void note(Happening happening) {
         noteAt(nowNanos(), happening);
     }
@@ -54,7 +54,7 @@ final class Observations {
         all.add(new Seen(atNanos, happening));
     }
 
-    /** Everything so far, in the order in which it happened; at the same time, in the order in which it was noted. */
+    /** All events by time, and at equal times in the order of recording. */
     List<Seen> inOrder() {
         var sorted = new ArrayList<>(all);
         sorted.sort(Comparator.comparingLong(Seen::atNanos));

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives commands as an operator does, each on a thread of its own: an answer may take long. */
+/** Sends an operator's commands, each on its own thread because an answer can take long. */
 final class Operator {
 
     private static final Duration LAST_WORDS = Duration.ofSeconds(60);
@@ -37,7 +37,7 @@ final class Operator {
         give(new ClusterCommand.Pause(), 1, api::pause);
     }
 
-    /** Again and again, until somebody has heard it. */
+    /** Retries until the orchestrator accepts it. */
     void resume() {
         give(new ClusterCommand.Resume(), ATTEMPTS, api::resume);
     }
@@ -67,7 +67,7 @@ final class Operator {
         }));
     }
 
-    /** Waits until everything was answered. */
+    /** Waits for the answers to all commands. */
     void finish() throws InterruptedException {
         for (var thread : under) {
             thread.join(LAST_WORDS);

@@ -6,7 +6,10 @@ import io.matriarch.simulator.lab.LabHost;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Kills agents and deadmen, and notes when there is another: what nobody guards meanwhile is judged by it. */
+/**
+ * Kills agents and watchdogs, and records when they are replaced, so that checkers know how long a server was
+ * unguarded.
+ */
 final class Reappearances {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -7,10 +7,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All connections of a server that are still to be had, taken and not used. */
+/** Holds all free connections of a server. */
 final class TakenConnections {
 
-    /** More than a server in the laboratory has. */
+    /** More than a lab server allows. */
     private static final int MOST = 100;
 
     private final Lab lab;
@@ -28,7 +28,7 @@ final class TakenConnections {
                 all.add(LiveClients.open(lab, host));
             }
         } catch (SQLException noneIsLeft) {
-            // Which was the aim.
+            // All connections are taken.
         }
     }
 
@@ -37,7 +37,7 @@ final class TakenConnections {
             try {
                 connection.close();
             } catch (SQLException broken) {
-                // Then it is free.
+                // A broken connection is free too.
             }
         }
         all.clear();

@@ -13,14 +13,13 @@ import java.nio.channels.SocketChannel;
 import javax.net.SocketFactory;
 
 /**
- * Lets the JDBC driver speak through a server's unix socket: as a client on the host itself does, whom no cut cable concerns. Made
- * by the driver, from the name of this class and the path of the socket.
+ * Connects the JDBC driver through a server's Unix socket, like a local client that no partition affects. The driver
+ * instantiates it by name, with the socket's path.
  */
 public final class UnixSockets extends SocketFactory {
 
     private final UnixDomainSocketAddress address;
 
-    /** To the socket at that path. */
     public UnixSockets(String path) {
         this.address = UnixDomainSocketAddress.of(path);
     }
@@ -50,7 +49,10 @@ public final class UnixSockets extends SocketFactory {
         return createSocket();
     }
 
-    /** What the driver asks of a socket; what only TCP has does nothing. Waits are not bounded: whoever waits is interrupted. */
+    /**
+     * The part of a socket that the driver needs. TCP options do nothing, and there are no timeouts: a blocked thread
+     * has to be interrupted.
+     */
     private static final class UnixSocket extends Socket {
 
         private final SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);

@@ -4,21 +4,21 @@ import io.matriarch.simulator.lab.LabHost;
 import java.util.List;
 
 /**
- * Has a real server remove its old WAL, whoever may need it: as after a load of data that is more than it keeps. PostgreSQL does so at a
- * checkpoint, and keeps the segment before the one in which that begins.
+ * Makes a real server remove its old WAL regardless of slots, as after a bulk load. PostgreSQL does so at a checkpoint,
+ * and keeps the segment before the checkpoint's.
  */
 final class WalRemoval {
 
     private static final List<String> KEEPING = List.of("wal_keep_size", "max_slot_wal_keep_size");
 
-    /** Those that stream have got the end of the last segment by then, and the server has read its settings. */
+    /** Long enough for streaming standbys to receive the last segment, and for the server to reload. */
     private static final double A_MOMENT_SECONDS = 0.3;
 
     private static final int SEGMENTS = 2;
 
     private WalRemoval() {}
 
-    /** Returns when it is done, or cannot be. A standby begins no segments of its own. */
+    /** Returns when it is done or has failed. A standby cannot switch segments. */
     static void of(LabHost host) {
         KEEPING.forEach(setting -> host.ask("alter system set %s = 0".formatted(setting)));
         host.ask("select pg_reload_conf()");

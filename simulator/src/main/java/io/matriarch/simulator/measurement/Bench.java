@@ -13,10 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Where it is measured.
+ * The environment of a measurement.
  *
- * @param directory for all files, on the disk that counts; belongs to whom PostgreSQL runs as
- * @param rounds how often what takes long is done
+ * @param directory for all files, on the disk to be measured; owned by PostgreSQL's user
+ * @param rounds how often slow operations are repeated
  */
 record Bench(Path directory, int rounds, Ticker ticker, Pause pause) {
 
@@ -29,9 +29,9 @@ record Bench(Path directory, int rounds, Ticker ticker, Pause pause) {
     private static final int LAST_PORT = 31_000;
 
     /**
-     * Looks until it is true.
+     * Polls until the condition holds.
      *
-     * @throws MeasurementFailure when it is not within a minute
+     * @throws MeasurementFailure if it does not within a minute
      */
     void await(String what, BooleanSupplier condition) {
         var before = ticker.nanos();
@@ -48,7 +48,7 @@ record Bench(Path directory, int rounds, Ticker ticker, Pause pause) {
         }
     }
 
-    /** A port that is free on all of them. */
+    /** A port that is free on all these addresses. */
     static int freePort(List<String> addresses) {
         return IntStream.range(FIRST_PORT, LAST_PORT)
                 .filter(port -> addresses.stream().allMatch(address -> isFree(address, port)))

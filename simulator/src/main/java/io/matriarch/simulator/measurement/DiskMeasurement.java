@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Keeps pledges as an agent does, and events as the journal in a file does. */
+/** Measures writes of the agent's state file and of an embedded journal. */
 final class DiskMeasurement {
 
     private static final int EACH_ROUND = 25;

@@ -10,14 +10,14 @@ import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
 import java.util.List;
 
-/** Takes the leader key in a real etcd, keeps it and gives it back. */
+/** Measures acquiring, renewing and releasing the leader key in a real etcd. */
 final class EtcdMeasurement {
 
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final int RENEWALS = 20;
 
-    /** Of these calls acquire is made. */
+    /** The number of etcd calls in one acquisition. */
     private static final int CALLS_OF_ACQUIRE = 3;
 
     private final Bench bench;

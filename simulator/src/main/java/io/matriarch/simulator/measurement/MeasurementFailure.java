@@ -1,6 +1,6 @@
 package io.matriarch.simulator.measurement;
 
-/** Something that is to be measured does not work on this machine. The message is for people. */
+/** A measurement cannot be taken on this machine. The message is for users. */
 final class MeasurementFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A life of two servers that take turns at leading, with everything that happens in one: a restart, a crash, a failover, a rewind;
- * beside them a third that is cloned again and again, and a fourth that is initialized.
+ * Measures restart, crash, failover and rewind on two servers that take turns as primary, clones on a third, and initdb
+ * on a fourth.
  */
 final class PostgresMeasurement {
 
@@ -111,7 +111,7 @@ final class PostgresMeasurement {
         }
     }
 
-    /** Its process; empty when none streams. */
+    /** The WAL receiver's process ID; empty if none streams. */
     private static String receiver(Statement statement) {
         try (var row = statement.executeQuery("SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'")) {
             return row.next() ? String.valueOf(row.getString(1)) : "";
@@ -120,7 +120,7 @@ final class PostgresMeasurement {
         }
     }
 
-    /** The former leader crashes, recovers where it should not, and is made a standby. */
+    /** The primary crashes, restarts and diverges after the promotion, and is rewound. */
     private void measureFailover(PostgresServers servers, Server leader, Server standby) {
         leader.execute("INSERT INTO written (filler) SELECT repeat('x', 200) FROM generate_series(1, 20000)");
         PostgresServers.done("kill", samples.time("kill", () -> leader.adapter().kill()));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** How long each thing took, every time it was done. */
+/** The measured durations of each operation. */
 final class Samples {
 
     private static final double MILLI = 1e6;
@@ -20,7 +20,7 @@ final class Samples {
         this.ticker = ticker;
     }
 
-    /** Does it and notes how long it took. */
+    /** Runs the work and records its duration. */
     <T> T time(String what, Callable<T> work) {
         var before = ticker.nanos();
         T result;
@@ -40,9 +40,9 @@ final class Samples {
     }
 
     /**
-     * Median and 99th percentile, the smallest value that so many are not above.
+     * The median and the 99th percentile, by nearest rank.
      *
-     * @throws MeasurementFailure when it was never done
+     * @throws MeasurementFailure if there is no sample
      */
     Entry entry(String what, String note) {
         var all = nanos.getOrDefault(what, List.of()).stream().sorted().toList();

@@ -25,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Attaches to an agent over a real sshd: to one that runs, and to one that has to be started. */
+/** Measures connecting over a real sshd to a running agent, and starting one. */
 final class SshMeasurement {
 
     private static final String STARTING = "starting the agent";
@@ -42,10 +42,10 @@ final class SshMeasurement {
         this.progress = progress;
     }
 
-    /** One event of a link, and when it came. */
+    /** An event of a link and its time. */
     private record Heard(LinkEvent event, long nanos) {}
 
-    /** How one attachment went; {@code starting} when the agent's start began, where it had to be started. */
+    /** One completed connection; {@code starting} is when the agent's start began, if it needed one. */
     private record Attached(Welcome welcome, Optional<Long> starting, long nanos) {}
 
     /** @param jar the agent's */
@@ -129,7 +129,7 @@ final class SshMeasurement {
                 Timings.of(settings).lease());
     }
 
-    /** Nothing here is worth guarding. */
+    /** Returns the same dummy password for every name. */
     private static final class OneSecret implements SecretStore {
 
         private static final Secret SECRET = new Secret("measured");

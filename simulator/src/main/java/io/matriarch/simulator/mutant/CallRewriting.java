@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Rewrites the calls of one method in another's code. */
+/** Rewrites the calls to one method inside another. */
 abstract sealed class CallRewriting implements CodeTransform {
 
     private final Spot callee;
@@ -99,7 +99,7 @@ abstract sealed class CallRewriting implements CodeTransform {
         }
     }
 
-    /** Another is called. */
+    /** A hook is called instead. */
     static final class Replacing extends CallRewriting {
 
         private final Hook hook;
@@ -122,7 +122,7 @@ abstract sealed class CallRewriting implements CodeTransform {
         }
     }
 
-    /** One argument is replaced; those after it wait in local variables meanwhile. */
+    /** One argument is replaced; the later ones are kept in local variables meanwhile. */
     static final class Mapping extends CallRewriting {
 
         private final Mutation.MapArgument mutation;

@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Class files as they were compiled, read once for all mutants. For any thread. */
+/** The original class files, read once for all mutants. Thread-safe. */
 final class ClassBytes {
 
     private final ClassLoader from;
     private final Map<String, Optional<byte[]>> known = new ConcurrentHashMap<>();
 
-    /** @param from where they lie; it need not have loaded them */
+    /** @param from finds the files; it need not have loaded the classes */
     ClassBytes(ClassLoader from) {
         this.from = from;
     }
 
-    /** Of the class of that binary name; empty when there is none. */
+    /** The class file for that binary name; empty if there is none. */
     Optional<byte[]> of(String type) {
         return known.computeIfAbsent(type, this::read);
     }

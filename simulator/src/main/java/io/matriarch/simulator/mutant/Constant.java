@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A value that byte code can be made to yield. */
+/** A value that rewritten byte code can return. */
 sealed interface Constant {
 
-    /** Of a method that returns nothing. */
+    /** For a {@code void} method. */
     record Nothing() implements Constant {}
 
     record Bool(boolean value) implements Constant {}
@@ -26,7 +26,7 @@ sealed interface Constant {
 
     record NoDuration() implements Constant {}
 
-    /** Whether a method of that return type can yield it. */
+    /** Whether a method with that return type can return it. */
     default boolean fits(ClassDesc type) {
         return switch (this) {
             case Nothing() -> type.equals(ConstantDescs.CD_void);
@@ -38,7 +38,7 @@ sealed interface Constant {
         };
     }
 
-    /** Puts it on the stack, as that type, which it fits. */
+    /** Pushes it on the stack as that type, which it has to fit. */
     default void push(CodeBuilder code, ClassDesc type) {
         switch (this) {
             case Nothing() -> {}

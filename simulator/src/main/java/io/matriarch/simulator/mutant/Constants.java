@@ -1,6 +1,6 @@
 package io.matriarch.simulator.mutant;
 
-/** The constants that bugs are made of. */
+/** The constants that mutations use. */
 final class Constants {
 
     static final Constant NOTHING = new Constant.Nothing();

@@ -5,12 +5,12 @@ import io.matriarch.lease.EtcdTransaction.Condition;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@link DeciderMutants} plant. */
+/** The hooks of {@link DeciderMutants}. */
 public final class DeciderHooks {
 
     private DeciderHooks() {}
 
-    /** Takes anybody's decider key for its own. */
+    /** Takes any holder's decider key for its own. */
     public static boolean isHeldAtAll(DeciderView view, long leaseId) {
         return view.holder().isPresent();
     }

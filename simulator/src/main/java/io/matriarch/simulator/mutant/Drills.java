@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What has to go wrong for the known bugs to show, as plans to be run without them: where one shows, others of its kind do, too,
- * wherever they are planted.
+ * The scenarios of the known mutants, as plans that run without them. A scenario that reveals one bug tends to reveal
+ * similar ones.
  */
 public final class Drills {
 
@@ -18,7 +18,7 @@ public final class Drills {
 
     private Drills() {}
 
-    /** So many for each known bug; what several of them need is there once, and what the corpus has is there already. */
+    /** Two plans for each distinct scenario, except those that are already in the corpus. */
     public static List<StoredPlan> all(TrialSettings usual) {
         var known = new HashSet<Exposure>();
         var plans = new ArrayList<StoredPlan>();

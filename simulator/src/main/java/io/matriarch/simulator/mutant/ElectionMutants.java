@@ -18,7 +18,7 @@ import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs about whether somebody else shall lead, and who. */
+/** Bugs in deciding whether to fail over, and to which standby. */
 final class ElectionMutants {
     private static final int MOST_SEEDS = 60;
 
@@ -186,26 +186,26 @@ final class ElectionMutants {
                 mutant(
                         "switchover-loses-wal",
                         "the candidate of a switchover does not wait for all of the primary's WAL",
-                        // What was acknowledged last does not come out of the leader before it has ended.
+                        // The last acknowledged commits do not leave the primary before it stops.
                         strike(3, 4, 30, new Fault.WalSenderHung(Target.ALL)).and(4.5, 5, 0, new Fault.Switchover()),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("agent.Leading#lacksWal", FALSE)));
     }
 
-    /** Its key runs out ten seconds later; the laggard lacks less than may be lost. */
+    /** The leader key expires ten seconds later; the lagging standby is within {@code pg_rpo}. */
     private static Exposure aLaggardAndTheLeaderDies() {
         return strike(1, 2, 20, new Fault.ReplicationBroken(Target.STANDBY))
                 .and(3, 6, 30, new Fault.HostCrashed(Target.LEADER));
     }
 
-    /** By its slow clock it still has authority, and neither etcd nor an orchestrator reaches it. */
+    /** By its slow clock the write deadline has not passed, and it reaches neither etcd nor an orchestrator. */
     private static Exposure.Scripted aLeaderThatOutlivesItsLease() {
         return strike(0.5, 0.9, 44, new Fault.ClockRate(Target.LEADER, 0.5))
                 .and(1, 3, 40, new Fault.CutFromEtcd(Target.LEADER))
                 .and(1, 3, 40, new Fault.CutFromOrchestrators(Target.LEADER));
     }
 
-    /** Nothing is heard from the leader, just as its lease runs out and before its agent has stopped it for that. */
+    /** The primary's agent dies just before its lease expires, and before it has stopped the server. */
     private static Exposure theLeaseRunsOutWhileLoginsHang() {
         return strike(1, 1, 42, new Fault.CutFromEtcd(Target.LEADER))
                 .and(6.5, 8.2, 0, new Fault.AgentKilled(Target.LEADER))
@@ -213,26 +213,28 @@ final class ElectionMutants {
                 .and(0.5, 0.9, 40, new Fault.LoginsBroken(Target.LEADER, true));
     }
 
-    /** The host answers, so the frozen primary is fenced over SSH once its agent has had its time. */
+    /** The host answers, so the frozen primary is fenced over SSH after the wait for its agent. */
     private static Exposure anAgentThatStaysAway() {
         return strike(1, 3, 40, new Fault.AgentBroken(Target.LEADER));
     }
 
-    /** It leads again in between, for of those that have the same WAL the first is taken. */
+    /** The switchover makes it primary again, because the first of equally advanced standbys is chosen. */
     private static Exposure aLeaderIsFencedComesBackAndFreezesAgain() {
         return strike(1, 1, 24, new Fault.AgentBroken(Target.LEADER))
                 .and(36, 38, 0, new Fault.Switchover())
                 .and(45, 45, 34, new Fault.AgentBroken(Target.LEADER));
     }
 
-    /** It has said all that it is asked for; the leader is gone, and nothing is decided yet. */
+    /** The candidate has reported after the primary's loss, and dies before anything is decided. */
     private static Exposure theCandidateDiesInAPause() {
         return strike(1, 2, 38, new Fault.Pause())
                 .and(3, 5, 60, new Fault.HostCrashed(Target.LEADER))
                 .and(20, 25, 40, new Fault.HostCrashed(Target.CANDIDATE));
     }
 
-    /** It and its rival wait for the same key, for etcd is gone; nobody can tell it any more that it has been given up. */
+    /**
+     * Two candidates wait for the key while etcd is down, and the first cannot be told that its failover was aborted.
+     */
     private static Exposure oneThatWasGivenUpTakesTheKey() {
         return strike(1, 1, 60, new Fault.CutFromEtcd(Target.LEADER))
                 .and(3, 3, 0, new Fault.PostmasterKilled(Target.LEADER))
@@ -240,7 +242,7 @@ final class ElectionMutants {
                 .and(5, 5, 50, new Fault.CutFromOrchestrators(Target.CANDIDATE));
     }
 
-    /** It has all of the WAL, and cannot ask for the leader key. */
+    /** The candidate has all WAL, and cannot reach etcd to acquire the leader key. */
     static Exposure aCandidateCannotLead() {
         return strike(0.5, 1, 44, new Fault.CutFromEtcd(Target.CANDIDATE))
                 .and(2, 4, 0, new Fault.PostmasterKilled(Target.LEADER));

@@ -12,13 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** What has to go wrong for a planted bug to show. */
+/** The faults and settings under which a planted bug shows. */
 sealed interface Exposure {
 
     /** The plan of a seed. */
     FaultPlan plan(TrialSettings settings, long seed);
 
-    /** What the clusters are like that it happens to. */
+    /** The settings of its trials. */
     default TrialSettings settings(TrialSettings usual) {
         return usual;
     }
@@ -68,7 +68,7 @@ sealed interface Exposure {
         }
     }
 
-    /** These, each at a random moment of its own. */
+    /** These faults, each at a random time within its range. */
     record Scripted(List<Strike> strikes) implements Exposure {
 
         public Scripted {
@@ -83,12 +83,12 @@ sealed interface Exposure {
                     nodes, strikes.stream().map(strike -> strike.draw(random)).toList());
         }
 
-        /** One standby promises nothing, so no leader goes on without etcd. */
+        /** One standby cannot acknowledge a failsafe request, so no primary continues without etcd. */
         Scripted whileOneIsNotHeard() {
             return and(0.3, 0.3, 59, new Fault.CutFromOrchestrators(Target.STANDBY));
         }
 
-        /** These and one more, somewhere from then to then. */
+        /** Adds a fault that starts between {@code fromSeconds} and {@code untilSeconds}. */
         Scripted and(double fromSeconds, double untilSeconds, double lastsSeconds, Fault fault) {
             var all = new ArrayList<>(strikes);
             all.add(new Strike(fromSeconds, untilSeconds, lastsSeconds, fault));
@@ -96,7 +96,7 @@ sealed interface Exposure {
         }
     }
 
-    /** The same to clusters in quorum mode. */
+    /** The same faults in quorum mode. */
     record InQuorumMode(Exposure faults) implements Exposure {
 
         @Override
@@ -110,7 +110,7 @@ sealed interface Exposure {
         }
     }
 
-    /** The same to clusters of so many instances. */
+    /** The same faults in a cluster of that size. */
     record OfSize(int nodes, Exposure faults) implements Exposure {
 
         @Override
@@ -125,7 +125,7 @@ sealed interface Exposure {
         }
     }
 
-    /** The same where the last instance is declared offline. */
+    /** The same faults with the last instance declared offline. */
     record WithOneOffline(Exposure faults) implements Exposure {
 
         @Override

@@ -14,7 +14,7 @@ import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs about a leader that goes on without etcd, and about those who have promised to let it. */
+/** Bugs in failsafe mode, in the primary and in the members that acknowledge its requests. */
 final class FailsafeMutants {
     private static final int MOST_SEEDS = 60;
     private static final Constant NEVER = new Constant.Whole(Long.MAX_VALUE / 4);
@@ -74,7 +74,10 @@ final class FailsafeMutants {
                         callYields("agent.LeaseKeeping#released", "agent.Holding#untilNanos", NEVER)));
     }
 
-    /** The leader lives by the promises alone when everybody loses sight of it; an operator does not wait until they are over. */
+    /**
+     * The primary depends on failsafe acknowledgements when it is cut off, and an operator forces a failover before
+     * they expire.
+     */
     private static Exposure.Scripted anHeirWhileThePromiseHolds() {
         return strike(1, 1.5, 40, new Fault.CutFromEtcd(Target.LEADER))
                 .and(13, 13.1, 25, new Fault.NodeCutOff(Target.LEADER))

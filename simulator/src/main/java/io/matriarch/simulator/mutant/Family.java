@@ -1,6 +1,6 @@
 package io.matriarch.simulator.mutant;
 
-/** What a planted bug is about. */
+/** The area of a planted bug. */
 public enum Family {
     FENCING_AND_LEASE("fencing and lease"),
     ELECTION("election"),
@@ -15,7 +15,7 @@ public enum Family {
         this.words = words;
     }
 
-    /** For people. */
+    /** Its name in reports. */
     public String words() {
         return words;
     }

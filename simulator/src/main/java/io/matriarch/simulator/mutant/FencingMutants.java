@@ -17,7 +17,7 @@ import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs about who may write, and until when. */
+/** Bugs in fencing, the lease and the write deadline. */
 final class FencingMutants {
     private static final int MOST_SEEDS = 60;
 
@@ -214,7 +214,7 @@ final class FencingMutants {
                                 HOOKS + "silenceIsRefusal")));
     }
 
-    /** No orchestrator gets there to replace it. */
+    /** No orchestrator can reach the host to replace the agent. */
     private static Exposure aFrozenAgentOutOfReach() {
         return strike(1, 3, 42, new Fault.CutFromOrchestrators(Target.LEADER))
                 .and(4, 10, 34, new Fault.AgentFrozen(Target.LEADER));
@@ -229,8 +229,8 @@ final class FencingMutants {
     }
 
     /**
-     * What it was told of the first change, by an orchestrator that is dead by now, lies in the network until it is back, and comes after what
-     * another tells it of the second.
+     * The assignment for the first change, from an orchestrator that has since died, is delayed by the partition and
+     * arrives after that for the second.
      */
     private static Exposure anOldOrderAfterTheNew() {
         return strike(1, 1, 20, new Fault.NodeCutOff(Target.LEADER))
@@ -239,7 +239,10 @@ final class FencingMutants {
                 .and(13, 16, 0, new Fault.Switchover());
     }
 
-    /** It is to lead in the first epoch as far as it knows, reaches etcd again, and the leader of the second has just died. */
+    /**
+     * The old primary still has its first assignment and reaches etcd again, just as the primary of the second epoch
+     * dies.
+     */
     private static Exposure anOldLeaderThatNobodyCanTell() {
         return strike(0.5, 1, 44, new Fault.CutFromOrchestrators(Target.LEADER))
                 .and(1.1, 1.5, 24, new Fault.CutFromEtcd(Target.LEADER))

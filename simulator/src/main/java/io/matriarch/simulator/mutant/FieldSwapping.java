@@ -7,7 +7,7 @@ import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Reads another field than the one that is meant. */
+/** Replaces reads of one field with reads of another. */
 final class FieldSwapping implements CodeTransform {
 
     private final Mutation.ReadAnotherField mutation;

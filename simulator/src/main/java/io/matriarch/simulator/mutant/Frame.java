@@ -8,7 +8,7 @@ import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a method was called with: its {@code this}, if it has one, and its parameters, as hooks may ask for them. */
+/** The {@code this} and the parameters of a rewritten method, which hooks can take as further arguments. */
 final class Frame {
 
     private final List<ClassDesc> types = new ArrayList<>();
@@ -22,7 +22,7 @@ final class Frame {
         types.addAll(method.methodTypeSymbol().parameterList());
     }
 
-    /** Puts as many of them on the stack as {@code wanted} has types. */
+    /** Pushes as many of them as {@code wanted} has types. */
     void push(CodeBuilder code, List<ClassDesc> wanted) {
         if (wanted.size() > types.size()) {
             throw new MutationMissed("a hook wants %s, and %s has %s only".formatted(wanted, name, types));

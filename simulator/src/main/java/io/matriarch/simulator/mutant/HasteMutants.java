@@ -11,7 +11,7 @@ import static io.matriarch.simulator.mutant.Mutation.callYields;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs of haste: what is done without the pause or the question that belongs before it. */
+/** Bugs that omit a delay or a check before an action. */
 final class HasteMutants {
     private static final int MOST_SEEDS = 60;
 

@@ -23,8 +23,8 @@ record Hook(Spot spot, MethodTypeDesc type) {
     }
 
     /**
-     * Calls it, with {@code given} on the stack already and the rest taken from the frame; what it returns is left there as a
-     * {@code wanted}.
+     * Emits the call. {@code given} is already on the stack, further arguments come from the frame, and the result is
+     * left as a {@code wanted}.
      */
     void call(CodeBuilder code, List<ClassDesc> given, ClassDesc wanted, Frame frame) {
         if (type.parameterCount() < given.size()) {
@@ -43,7 +43,7 @@ record Hook(Spot spot, MethodTypeDesc type) {
         }
     }
 
-    /** A class that hooks cannot name is an {@code Object} to them. */
+    /** A hook takes an inaccessible class as {@code Object}. */
     static void demandTakes(ClassDesc parameter, ClassDesc argument) {
         var anything = parameter.equals(ConstantDescs.CD_Object) && !argument.isPrimitive();
         if (!anything && !parameter.equals(argument)) {
@@ -52,7 +52,6 @@ record Hook(Spot spot, MethodTypeDesc type) {
         }
     }
 
-    /** The name that class loaders know a class by. */
     static String binaryName(ClassDesc type) {
         var descriptor = type.descriptorString();
         return descriptor.substring(1, descriptor.length() - 1).replace('/', '.');

@@ -34,7 +34,7 @@ final class Hunt {
                 : new MutantOutcome.NotExercised(digests.length);
     }
 
-    /** The same trial without the mutant: what goes wrong there, too, is not the mutant's doing. */
+    /** Repeats the trial without the mutant. A violation that occurs there too does not count. */
     private Optional<MutantOutcome> judge(MutantTrials.Trace trace, long seed, int trials) {
         var without = baseline.run(seed);
         var usual =

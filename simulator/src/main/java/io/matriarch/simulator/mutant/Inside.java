@@ -3,7 +3,7 @@ package io.matriarch.simulator.mutant;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
-/** Reaches what production code keeps to itself, for hooks only. */
+/** Reflective access to private members of production code, for hooks only. */
 final class Inside {
 
     private Inside() {}
@@ -28,7 +28,7 @@ final class Inside {
         }
     }
 
-    /** A static method of a class of that name, as it is loaded beside the class of {@code neighbour}. */
+    /** Calls a static method of the named class, as loaded by the class loader of {@code neighbour}. */
     static void callStatic(Object neighbour, String type, String method, Object... arguments) {
         try {
             var owner = Class.forName(type, true, neighbour.getClass().getClassLoader());

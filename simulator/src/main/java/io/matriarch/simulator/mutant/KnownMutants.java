@@ -29,11 +29,7 @@ final class KnownMutants {
                 .toList();
     }
 
-    /**
-     * The one of that name.
-     *
-     * @throws IllegalArgumentException when there is none
-     */
+    /** Throws {@link IllegalArgumentException} if there is no such mutant. */
     static Mutant named(String name) {
         return all().stream()
                 .filter(mutant -> mutant.name().equals(name))

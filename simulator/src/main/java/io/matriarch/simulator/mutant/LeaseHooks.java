@@ -9,7 +9,7 @@ import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What rewritten code calls to go wrong about authority. */
+/** Hooks that plant bugs in the lease and the write deadline. */
 public final class LeaseHooks {
 
     private static final long ONE_TTL_NANOS = Duration.ofSeconds(8).toNanos();
@@ -24,44 +24,44 @@ public final class LeaseHooks {
         return Inside.number(turn, "now");
     }
 
-    /** No answer, taken for a yes. */
+    /** Treats a timeout as a renewal. */
     public static Renewal silenceIsConsent(LeaseAnswer.Renewed answer) {
         return answer.renewal() instanceof Renewal.Unknown
                 ? new Renewal.Renewed(Duration.ofSeconds(10))
                 : answer.renewal();
     }
 
-    /** No answer, taken for a no. */
+    /** Treats a timeout as the loss of the lease. */
     public static Renewal silenceIsRefusal(LeaseAnswer.Renewed answer) {
         return answer.renewal() instanceof Renewal.Unknown(var why) ? new Renewal.Lost(why) : answer.renewal();
     }
 
-    /** What nobody has looked after counts as looked after. */
+    /** Treats an unchecked lease as confirmed. */
     public static boolean confirmed(boolean confirmed) {
         return true;
     }
 
-    /** Authority from now on, as if a keepalive had been sent. */
+    /** A write deadline as if a keepalive had just been sent. */
     public static long aLeaseFromNow(long nowNanos) {
         return nowNanos + ONE_TTL_NANOS;
     }
 
-    /** The same, whatever else was said. */
+    /** The same from the time of the current step, whatever the argument is. */
     public static long aLeaseFromThen(long untilNanos, Object turn) {
         return aLeaseFromNow(Inside.number(turn, "now"));
     }
 
-    /** As many nanoseconds since 1970, which no clock that counts from the start of a machine will say in our time. */
+    /** Converts to nanoseconds since 1970, which a monotonic clock never reaches. */
     public static Optional<Long> byTheWallClock(Optional<Long> monotonicNanos) {
         return monotonicNanos.map(nanos -> nanos + SINCE_1970_NANOS);
     }
 
-    /** The same moment, as whoever was told so acknowledges it. */
+    /** Converts such a deadline back when the watchdog acknowledges it. */
     public static long fromTheWallClock(long nanos) {
         return nanos - SINCE_1970_NANOS;
     }
 
-    /** Whether that is what the deadman was told last, or earlier. */
+    /** Whether the deadline equals or precedes the last one that the watchdog was given. */
     public static boolean isNoLater(Optional<?> deadline, Object told) {
         return deadline.equals(told)
                 || (deadline.isPresent()
@@ -75,22 +75,22 @@ public final class LeaseHooks {
         return end.map(lsn -> new Lsn(lsn.value() - 4_096));
     }
 
-    /** More was left than a predecessor has said. */
+    /** Extends the deadline that the previous agent has left. */
     public static long muchLater(Vigil.Guard left) {
         return left.untilNanos() + FOR_GOOD_NANOS;
     }
 
-    /** A grace that does not end. */
+    /** Extends a grace period beyond the end of any trial. */
     public static long forGood(long nanos) {
         return nanos + FOR_GOOD_NANOS;
     }
 
-    /** What has happened is not noticed. */
+    /** Ignores the event. */
     public static boolean unnoticed(boolean happened) {
         return false;
     }
 
-    /** The watchdog process is taken to rest, whatever it says. */
+    /** Assumes that the watchdog has no deadline, whatever it reports. */
     public static Vigil resting(Vigil found) {
         return new Vigil.Rest();
     }

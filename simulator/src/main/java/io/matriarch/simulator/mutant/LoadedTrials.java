@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** Trials as a class loader loads them: a {@link TrialProbe} of its, seen from outside. */
+/** Runs trials through a {@link TrialProbe} in another class loader. */
 final class LoadedTrials implements MutantTrials {
 
     private final LongFunction<List<String>> probe;
@@ -21,7 +21,7 @@ final class LoadedTrials implements MutantTrials {
             var probe = Class.forName(TrialProbe.class.getName(), true, loader)
                     .getConstructor(String.class, String.class)
                     .newInstance(mutant.name(), runners.getName());
-            @SuppressWarnings("unchecked") // it is what TrialProbe says it is
+            @SuppressWarnings("unchecked") // TrialProbe implements this type
             var running = (LongFunction<List<String>>) probe;
             return new LoadedTrials(running, (AutoCloseable) probe);
         } catch (ReflectiveOperationException broken) {

@@ -6,12 +6,12 @@ import java.util.List;
 /**
  * A planted bug.
  *
- * @param name for people and for the command line, such as {@code margin-zero}
+ * @param name as on the command line, such as {@code margin-zero}
  * @param wrong what is wrong, in a sentence
- * @param mutations all of which have to find their place
- * @param exposure what has to go wrong for it to show
- * @param expected what should notice it; whatever does is right
- * @param mostSeeds how many trials may pass until it is noticed
+ * @param mutations all of which have to match their targets
+ * @param exposure the scenario in which it shows
+ * @param expected the invariant that should detect it; any other counts too
+ * @param mostSeeds the most trials that its detection may take
  */
 record Mutant(
         String name,

@@ -1,24 +1,24 @@
 package io.matriarch.simulator.mutant;
 
-/** What became of a mutant. */
+/** The outcome of a mutant's trials. */
 public sealed interface MutantOutcome {
 
     /**
-     * It was noticed.
+     * It was detected.
      *
-     * @param by the invariant that does not hold, by its constant's name
-     * @param what was seen
-     * @param seed of the trial; without the mutant the same trial is in order
+     * @param by the constant's name of the violated invariant
+     * @param what the violation's description
+     * @param seed of the trial, which has no such violation without the mutant
      * @param seeds how many trials it took
      */
     record Caught(String by, String what, long seed, int seeds) implements MutantOutcome {}
 
-    /** It changed what happened, and nobody noticed in so many trials. */
+    /** It changed the traces, and no checker detected it in that many trials. */
     record Survived(int seeds) implements MutantOutcome {}
 
-    /** So many trials went exactly as they do without it. */
+    /** That many trials had the same traces as without it. */
     record NotExercised(int seeds) implements MutantOutcome {}
 
-    /** It could not be run: that is a mistake in the list of mutants, or in the simulator. */
+    /** It could not be run, which is a bug in the mutant or in the simulator. */
     record Broken(String why) implements MutantOutcome {}
 }

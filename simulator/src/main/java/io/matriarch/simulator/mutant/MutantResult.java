@@ -1,10 +1,10 @@
 package io.matriarch.simulator.mutant;
 
 /**
- * A planted bug and what became of it.
+ * A planted bug and its outcome.
  *
  * @param wrong what is wrong, in a sentence
- * @param expected the invariant that was expected to notice it, by its constant's name
+ * @param expected the constant's name of the invariant that should detect it
  */
 public record MutantResult(String name, Family family, String wrong, String expected, MutantOutcome outcome) {
 }

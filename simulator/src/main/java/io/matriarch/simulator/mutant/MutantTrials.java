@@ -2,7 +2,7 @@ package io.matriarch.simulator.mutant;
 
 import java.util.List;
 
-/** Runs the trials of one mutant, or the same trials without it. For the thread that made it. */
+/** Runs the trials of one mutant, or the same trials without it. Only for the thread that created it. */
 interface MutantTrials extends AutoCloseable {
 
     /** Runs one trial to its end. */
@@ -12,7 +12,7 @@ interface MutantTrials extends AutoCloseable {
     void close();
 
     /**
-     * What is left of a trial.
+     * The result of a trial.
      *
      * @param digest of its history
      */
@@ -29,10 +29,9 @@ interface MutantTrials extends AutoCloseable {
      */
     record Breach(String invariant, String what) {}
 
-    /** Makes them. */
     interface Factory {
 
-        /** Of the classes as {@code loader} loads them. */
+        /** Trials with the classes of {@code loader}. */
         MutantTrials with(ClassLoader loader, Mutant mutant);
     }
 }

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Plants each bug and runs trials until one of them shows it. A breach counts only if the same trial is in order without the
- * mutant; a mutant whose trials all go exactly as without it was not exercised.
+ * Plants each bug and runs trials until one detects it. A violation counts only if the same trial does not have it
+ * without the mutant. A mutant that changes no trace was not exercised.
  */
 public final class Mutants {
 
@@ -29,10 +29,10 @@ public final class Mutants {
     }
 
     /**
-     * All known ones.
+     * All known mutants.
      *
-     * @param runners supplies the trials; public, with a public constructor that takes nothing, for it is loaded anew for each
-     *     mutant
+     * @param runners supplies the trials; it is loaded again for each mutant, so it needs a public constructor without
+     *     parameters
      */
     public static Mutants known(Class<? extends Supplier<? extends TrialRunner>> runners) {
         return new Mutants(
@@ -45,7 +45,7 @@ public final class Mutants {
      * Runs all of them.
      *
      * @param jobs how many at a time
-     * @param progress hears of each as soon as it is through, from any thread, one at a time
+     * @param progress receives each result at once, from any thread, one at a time
      * @return in the order of the list
      */
     public List<MutantResult> run(int jobs, Consumer<MutantResult> progress) throws InterruptedException {

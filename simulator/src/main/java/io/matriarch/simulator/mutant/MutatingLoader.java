@@ -3,8 +3,8 @@ package io.matriarch.simulator.mutant;
 import java.util.List;
 
 /**
- * Loads all of Matriarch anew, with mutations, beside what its parent has loaded; everything else is the parent's. So mutants run
- * side by side in one JVM and share nothing but libraries.
+ * Loads its own copy of Matriarch's classes with mutations applied, and delegates all others to its parent. Mutants
+ * therefore run side by side in one JVM and share only libraries.
  */
 final class MutatingLoader extends ClassLoader {
 

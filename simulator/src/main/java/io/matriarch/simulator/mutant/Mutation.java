@@ -1,8 +1,8 @@
 package io.matriarch.simulator.mutant;
 
 /**
- * One change to the byte code of one method. A hook is a static method of the simulator that takes and returns public types; where
- * it takes more than it is said to, it gets the rewritten method's {@code this}, if there is one, and its parameters.
+ * One change to the byte code of one method. A hook is a static method of the simulator with public types. Any
+ * parameters beyond the documented ones receive the rewritten method's {@code this}, if it has one, and its parameters.
  */
 sealed interface Mutation {
 
@@ -12,7 +12,7 @@ sealed interface Mutation {
     /** It does nothing but return {@code constant}. */
     record AlwaysReturn(Spot in, Constant constant) implements Mutation {}
 
-    /** It does not call {@code callee}: which returns nothing, or itself. */
+    /** It does not call {@code callee}, which has to return nothing or its receiver. */
     record SkipCall(Spot in, Spot callee) implements Mutation {}
 
     /** It calls {@code callee}, and goes on as if that had returned {@code constant}. */

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.mutant;
 
-/** A mutation does not fit the class it is meant for: the code has changed, and the mutant has to be planted anew. */
+/** A mutation does not match its target: the code has changed, and the mutant has to be updated. */
 final class MutationMissed extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -24,21 +24,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What rewritten code calls to go wrong in the orchestrator. */
+/** Hooks that plant bugs in the orchestrator. */
 public final class OrchestratorHooks {
 
     private static final Duration LESS_THAN_A_HEARTBEAT = Duration.ofMillis(300);
 
     private OrchestratorHooks() {}
 
-    /** The leader key, as if nobody held it. */
+    /** The leader key as if it were free. */
     public static LeaderKey unheld(Observations seen) {
         return seen.key() instanceof LeaderKey.Held held
                 ? new LeaderKey.Absent(held.epoch(), held.revision())
                 : seen.key();
     }
 
-    /** No answer of a fence, taken for its success. */
+    /** Treats any outcome of fencing as a success. */
     public static FenceOutcome hopeful(NodeNews.FenceEnded ended) {
         return switch (ended.outcome()) {
             case FenceOutcome.Fenced fenced -> fenced;
@@ -47,22 +47,22 @@ public final class OrchestratorHooks {
         };
     }
 
-    /** What the parent of a supervisor was told last of the way to an agent, though that has answered since. */
+    /** Keeps the supervisor's last report of a lost connection, although the agent has answered since. */
     public static Optional<?> asToldLast(NodeSupervisor supervisor) {
         return (Optional<?>) Inside.value(supervisor, "toldDetached");
     }
 
-    /** Two conditions of three. */
+    /** Omits the last of three conditions. */
     public static List<Object> withoutTheLast(Object first, Object second, Object last) {
         return List.of(first, second);
     }
 
-    /** Everybody was seen streaming once. */
+    /** Treats every member as having streamed. */
     public static Membership joined(Membership membership) {
         return Membership.JOINED;
     }
 
-    /** An agent whose report is late by a moment is out of reach. */
+    /** Treats an agent as unreachable when its report is slightly late. */
     public static Contact lostWhenLate(
             NodeView node, ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
         var due = node.reportedAt().map(at -> at.plus(LESS_THAN_A_HEARTBEAT));
@@ -77,7 +77,7 @@ public final class OrchestratorHooks {
         return Duration.ofDays(1);
     }
 
-    /** Does outside what the events will mean, and then persists them. */
+    /** Acts on the events before it persists them. */
     public static EffectBuilder<ClusterEvent, ClusterState> actFirst(
             EffectFactories<ClusterEvent, ClusterState> effects,
             List<ClusterEvent> events,
@@ -91,31 +91,31 @@ public final class OrchestratorHooks {
         return effects.persist(events);
     }
 
-    /** An actor that forgets works as soon as it has begun them. */
+    /** Ignores the events that start a task. */
     public static EventHandler<ClusterState, ClusterEvent> forgetful(EventHandler<ClusterState, ClusterEvent> handler) {
         return (state, event) -> event instanceof InstanceTaskStarted ? state : handler.apply(state, event);
     }
 
-    /** However much a standby lacks. */
+    /** Allows any replication lag. */
     public static long anyLack(long bytes) {
         return Long.MAX_VALUE;
     }
 
-    /** Says it over the first link only. */
+    /** Sends the message only over the first link. */
     public static <T> void saidOnce(Optional<T> wish, Consumer<T> say, Object supervisor) {
         if (Inside.number(supervisor, "lives") == 1) {
             wish.ifPresent(say);
         }
     }
 
-    /** Says them over the first link only. */
+    /** Sends the messages only over the first link. */
     public static <T> void allSaidOnce(Collection<T> wishes, Consumer<T> say, Object supervisor) {
         if (Inside.number(supervisor, "lives") == 1) {
             wishes.forEach(say);
         }
     }
 
-    /** A change of leader, unless it is a failover: that is overlooked. */
+    /** Whether a change of primary other than a failover is in progress. */
     public static boolean isPresentUnlessAFailover(Optional<?> change) {
         return change.filter(what -> !(what instanceof LeadershipChange.Failover))
                 .isPresent();

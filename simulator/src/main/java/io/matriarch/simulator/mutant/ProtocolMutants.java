@@ -20,7 +20,7 @@ import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs about what is said, remembered and done once. */
+/** Bugs in resending, persisting and deduplicating messages and events. */
 final class ProtocolMutants {
     private static final int MOST_SEEDS = 60;
 

@@ -16,17 +16,17 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What rewritten code calls to go wrong in quorum mode. */
+/** Hooks that plant bugs in quorum mode. */
 public final class QuorumHooks {
 
     private QuorumHooks() {}
 
-    /** What is about to be pledged, on disk or not. */
+    /** The newest accepted epoch, whether or not it is persisted. */
     public static Optional<Epoch> theNewest(Optional<Epoch> kept, Object turn) {
         return kept.map(_ -> ((Pledge) Inside.value(turn, "pledge")).accepted());
     }
 
-    /** PostgreSQL hears of it before etcd does. */
+    /** Configures PostgreSQL before etcd records the set. */
     public static void tellFirst(Object turn, StandbyRecord next, long revision) {
         if (Inside.truth(Inside.value(turn, "duty"), "isIdle")) {
             Inside.call(turn, "serve", new ServerWork.Count(next.epoch(), next.current(), false));
@@ -34,7 +34,7 @@ public final class QuorumHooks {
         Inside.callStatic(turn, "io.matriarch.agent.LeaseKeeping", "record", turn, next, revision);
     }
 
-    /** There were no others. */
+    /** Drops the former synchronous standby sets. */
     public static StandbyRecord withoutFormer(StandbyRecord record) {
         return record.arrived();
     }
@@ -49,40 +49,40 @@ public final class QuorumHooks {
         return pledges - 1;
     }
 
-    /** The least for the most. */
+    /** Takes the minimum instead of the maximum. */
     public static <T> Optional<T> least(Stream<T> some, Comparator<? super T> order) {
         return some.min(order);
     }
 
-    /** Where WAL ended before the last process had heard. */
+    /** The end of WAL from before the last WAL sender reloaded. */
     public static Optional<Lsn> theBarrier(Optional<Lsn> end, Object turn) {
         var applied = (Optional<?>) Inside.value(Inside.value(turn, "acknowledging"), "applied");
         return applied.map(known -> ((Optional<?>) Inside.value(known, "barrier")).map(Lsn.class::cast))
                 .orElse(end);
     }
 
-    /** One that is in force already. */
+    /** Takes a set that is already in force. */
     public static StandbySet theFirst(Collection<StandbySet> sets, InstanceId leader) {
         return sets.iterator().next();
     }
 
-    /** Nothing has changed since. */
+    /** Assumes that the synchronous standby set has not changed. */
     public static long asCounted(
             LeaderSnapshot now, LeaderSnapshot seen, String self, Epoch epoch, Optional<Long> counted) {
         return counted.orElseThrow();
     }
 
-    /** Whoever has pledged, however far it is. */
+    /** All detached standbys, regardless of their positions. */
     public static Collection<InstanceId> allThatPledged(PledgedStandbys pledged, Object position) {
         return pledged.instances();
     }
 
-    /** As if all were of one timeline. */
+    /** Compares LSNs and ignores timelines. */
     public static int byPositionAlone(Comparator<?> order, Object one, Object other) {
         return ((Lsn) Inside.value(one, "lsn")).compareTo((Lsn) Inside.value(other, "lsn"));
     }
 
-    /** No epoch to a name. */
+    /** Leaves the epoch out of a standby's name. */
     public static Optional<String> withoutEpoch(Optional<Epoch> epoch, Function<Epoch, String> name) {
         return Optional.empty();
     }

@@ -20,7 +20,7 @@ import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs about whose acknowledgements count, and who takes over from whom they are taken away. All of clusters in quorum mode. */
+/** Bugs in quorum mode: in the synchronous standby set, and in the failover that detaches it. */
 final class QuorumMutants {
     private static final int MOST_SEEDS = 60;
 
@@ -50,7 +50,7 @@ final class QuorumMutants {
                 mutant(
                         "position-from-before-the-pledge",
                         "a detached standby reports the WAL position that it had before detaching",
-                        // Its leader lives and is written to.
+                        // The primary is alive and takes writes.
                         strike(2, 40, 0, new Fault.ForcedFailover()),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         skipCall("agent.ServerNews#done", "protocol.agent.PostgresReport#withoutPosition")),
@@ -152,7 +152,7 @@ final class QuorumMutants {
                 mutant(
                         "stopped-leader-succeeded-by-less",
                         "once a stopped primary has persisted the new epoch, a detached standby with less WAL is promoted",
-                        // The one that has everything cannot pledge.
+                        // The standby with all WAL cannot be detached.
                         strike(1.5, 2, 40, new Fault.ReplicationBroken(Target.STANDBY))
                                 .and(2.1, 2.1, 40, new Fault.CutFromOrchestrators(Target.CANDIDATE))
                                 .and(2.2, 2.7, 0, new Fault.PostmasterKilled(Target.LEADER)),
@@ -167,7 +167,7 @@ final class QuorumMutants {
                 mutant(
                         "pledge-of-an-earlier-epoch",
                         "a standby that detached for an earlier epoch counts as detached for the current one",
-                        // The leader has told that it ended, and hears nothing of a next epoch: it comes up in its own.
+                        // The primary has reported its exit, misses the next epoch, and restarts in its own.
                         strike(1, 1.5, 20, new Fault.JournalSlow(0.3))
                                 .and(4, 4, 0, new Fault.PostmasterKilled(Target.LEADER))
                                 .and(4.05, 4.3, 20, new Fault.CutFromOrchestrators(Target.LEADER)),
@@ -185,7 +185,7 @@ final class QuorumMutants {
                 mutant(
                         "writes-before-anybody-counts",
                         "a primary accepts writes before synchronous_standby_names is set",
-                        // Who leads next is started for it.
+                        // The next primary has to be started first.
                         strike(2, 6, 0, new Fault.PostmasterKilled(Target.ALL)),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("agent.Acknowledgements#areReady", TRUE),
@@ -281,8 +281,9 @@ final class QuorumMutants {
     }
 
     /**
-     * The old leader is replaced, does not hear of it, and has one standby left, which nobody else reaches; it writes on. The new one is
-     * gone before its only standby has caught up, and the other is there again. Of those that stream from nobody the last is the new leader.
+     * The old primary misses its replacement and keeps writing, with one standby that no orchestrator reaches. The new
+     * primary is lost before its only standby has caught up, and the other standby returns. Of the instances that do
+     * not stream, the last is the new primary.
      */
     private static Exposure aStandbyStaysWithTheOldLeader() {
         return new Exposure.OfSize(
@@ -296,8 +297,8 @@ final class QuorumMutants {
     }
 
     /**
-     * A standby is back and the leader shall count it, and cannot say so in etcd before the others have pledged and one of them is to
-     * lead. That one does not reach etcd for a little longer, and is not told at once that it was given up.
+     * A standby returns, but the primary cannot record it in etcd before the others are detached and a candidate is
+     * chosen. The candidate reaches etcd a little later, and learns late that its failover was aborted.
      */
     private static Exposure aStandbyIsCountedAgainWhileEtcdIsAway() {
         return new Exposure.OfSize(
@@ -313,8 +314,8 @@ final class QuorumMutants {
     }
 
     /**
-     * Etcd is gone before it can say there that it counts for good, and then everybody else but one standby. So its lease is all it has,
-     * and an operator who sees that run out may have another lead.
+     * The primary loses etcd before it can drop the empty set there, and then everything but one standby. Only its
+     * lease protects it, and an operator forces a failover when that expires.
      */
     private static Exposure aLeaderThatHasOnlyBegunToCount() {
         return new Exposure.OfSize(
@@ -332,8 +333,8 @@ final class QuorumMutants {
     }
 
     /**
-     * With three standbys fewer have to acknowledge while one is away. When it is back a WAL sender does not hear of that at once, and then another standby
-     * is slow.
+     * With three standbys, fewer acknowledgements are needed while one is down. When it returns, a WAL sender reloads
+     * late, and then another standby is slow.
      */
     private static Exposure aProcessKnowsTooLittle() {
         return new Exposure.OfSize(
@@ -357,13 +358,13 @@ final class QuorumMutants {
                         .and(19.3, 19.4, 10, new Fault.ReplicationBroken(Target.STANDBY)));
     }
 
-    /** One standby has less than the others when it takes over, or follows who does. */
+    /** One standby lags behind the others at the failover. */
     private static Exposure aLaggardRemains() {
         return strike(1, 2, 40, new Fault.ReplicationBroken(Target.STANDBY))
                 .and(3, 5, 40, new Fault.HostCrashed(Target.LEADER));
     }
 
-    /** One standby has not received what the next leader has, and that one is lost before it catches up. */
+    /** One standby lacks WAL of the next primary, which is lost before that standby catches up. */
     private static Exposure theNextLeaderOwesALaggardSomething() {
         return strike(0.8, 1.1, 40, new Fault.ReplicationBroken(Target.STANDBY))
                 .and(1.2, 1.3, 40, new Fault.HostCrashed(Target.LEADER))

@@ -7,37 +7,37 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.internal.discard.GivenUp;
 
-/** What rewritten code calls to go wrong about standbys. */
+/** Hooks that plant bugs in the rejoin of standbys. */
 public final class RepairHooks {
 
     private RepairHooks() {}
 
-    /** Starts what should be rewound. */
+    /** Starts a server that needs a rewind. */
     public static ServerWork asItIs(ServerWork work) {
         return work instanceof ServerWork.Rewind(var leader) ? new ServerWork.StartStandby(leader) : work;
     }
 
-    /** Copies what should be rewound. */
+    /** Clones a server that needs only a rewind. */
     public static ServerWork aCopy(ServerWork work) {
         return work instanceof ServerWork.Rewind(var leader) ? new ServerWork.Clone(leader) : work;
     }
 
-    /** Whatever lies on disk fits. */
+    /** Assumes that any data directory can stream. */
     public static Fit anythingFits(Fit fit) {
         return new Fit.CanStream();
     }
 
-    /** Whoever lacks WAL that was removed can stream. */
+    /** Assumes that a standby can stream although its WAL was removed. */
     public static Fit walIsNeverRemoved(Fit fit) {
         return fit instanceof Fit.WalRemoved ? new Fit.CanStream() : fit;
     }
 
-    /** Whoever was promoted has nothing left to do. */
+    /** Treats every primary after the first as already configured. */
     public static boolean alwaysAfterTheFirst(Object server, Object turn, Assignment.Lead goal) {
         return goal.epoch().value() > 1 || Inside.truth(server, "converged");
     }
 
-    /** Copies the first leader, and nobody after. */
+    /** Clones only in the first epoch. */
     public static void copyAtFirstOnly(Object turn, Upstream leader) {
         var pledge = (Pledge) Inside.value(turn, "pledge");
         if (pledge.accepted().value() == 1) {

@@ -18,7 +18,7 @@ import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs about making instances whole again, and about doing so without end. */
+/** Bugs in rejoining and repairing instances, and in the limits on retries. */
 final class RepairMutants {
     private static final int MOST_SEEDS = 60;
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** Puts mutations into class files. A mutation that finds nothing to change is an error, never silence. For any thread. */
+/** Applies mutations to class files. A mutation that changes nothing is an error. Thread-safe. */
 final class Rewriting {
 
     private final ClassBytes originals;
@@ -33,9 +33,9 @@ final class Rewriting {
     }
 
     /**
-     * The class as it shall be loaded; the original when no mutation is meant for it.
+     * The class with its mutations applied; the original if it has none.
      *
-     * @throws MutationMissed when one that is meant for it changes nothing, or would make no valid class
+     * @throws MutationMissed if one of them changes nothing or produces an invalid class
      */
     byte[] apply(String type, byte[] original) {
         var bytes = original;
@@ -91,7 +91,7 @@ final class Rewriting {
         }
     }
 
-    /** The lambdas in it are left as they are: nobody calls them any more. */
+    /** The method's lambdas are left unchanged, since nothing calls them any more. */
     private static void alwaysReturn(
             Mutation.AlwaysReturn mutation,
             MethodModel method,

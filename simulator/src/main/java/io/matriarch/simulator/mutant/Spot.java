@@ -4,7 +4,7 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 
 /**
- * A method of a class, by name: all of that name, whatever they take, and the lambdas in them.
+ * A method by name, including all its overloads and their lambdas.
  *
  * @param type its binary name
  */
@@ -12,7 +12,9 @@ record Spot(String type, String method) {
 
     private static final String OURS = "io.matriarch.";
 
-    /** From {@code agent.Turn#kill}: a class below {@code io.matriarch}, or one of the JDK by its full name. */
+    /**
+     * Parses {@code agent.Turn#kill}: a class below {@code io.matriarch}, or one of the JDK or Akka by its full name.
+     */
     static Spot of(String text) {
         var hash = text.indexOf('#');
         if (hash < 1 || hash == text.length() - 1) {

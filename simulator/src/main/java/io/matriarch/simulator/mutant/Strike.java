@@ -8,9 +8,9 @@ import java.util.random.RandomGenerator;
 /**
  * A fault that a mutant needs.
  *
- * @param fromSeconds after the cluster is whole, at the earliest
- * @param untilSeconds at the latest
- * @param lastsSeconds 0 for what is over at once
+ * @param fromSeconds the earliest start, after the cluster is ready
+ * @param untilSeconds the latest start
+ * @param lastsSeconds 0 for an instantaneous fault
  */
 record Strike(double fromSeconds, double untilSeconds, double lastsSeconds, Fault fault) {
 

@@ -10,7 +10,7 @@ import static io.matriarch.simulator.mutant.Mutation.callYields;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
-/** Bugs in what people are told: all goes well, and nobody learns why. */
+/** Bugs in the evidence that the journal records: the decision is right, but its reasons are missing or wrong. */
 final class TellingMutants {
     private static final int MOST_SEEDS = 60;
 

@@ -13,8 +13,8 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Runs trials inside the class loader of a mutant. What goes in and comes out are types of the JDK, the only ones that both sides
- * know: in, the seed; out, the digest, and then for each violation the invariant's name and what was seen.
+ * Runs trials inside a mutant's class loader, using only JDK types, which both sides share. It takes a seed, and
+ * returns the digest followed by the invariant's name and the description of each violation.
  */
 public final class TrialProbe implements LongFunction<List<String>>, AutoCloseable {
 
@@ -27,9 +27,9 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
     /**
      * A probe on the calling thread.
      *
-     * @param mutant by its name: what has to go wrong for it to show
+     * @param mutant the name of the mutant whose scenario is run
      * @param runners a class that supplies {@link TrialRunner}s, by its name
-     * @throws ReflectiveOperationException when there is no such class, or it does not begin
+     * @throws ReflectiveOperationException if that class is missing or cannot be instantiated
      */
     public TrialProbe(String mutant, String runners) throws ReflectiveOperationException {
         this.mutant = KnownMutants.named(mutant);
@@ -41,7 +41,7 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
         trial = (TrialRunner) supplier.get();
     }
 
-    /** Longer than others, for scripts of faults that follow each other. */
+    /** Longer trials, for scenarios with several faults in a row. */
     private static TrialSettings lasting(TrialSettings usual) {
         return new TrialSettings(
                 usual.bounds(),

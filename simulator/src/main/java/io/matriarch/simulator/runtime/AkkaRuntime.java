@@ -23,13 +23,13 @@ import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
 
 /**
- * One actor system on virtual time, for one trial after the other: a new system costs as much as many trials. Everything runs on
- * the thread that called {@link #begin}. Between two moments of virtual time the mailboxes that are ready take turns in an order
- * drawn from the trial's seed, until none is ready.
+ * One actor system on virtual time, reused for many trials because creating it is expensive. Everything runs on the
+ * thread that called {@link #begin}. At each virtual instant the ready mailboxes run in an order drawn from the trial's
+ * seed, until none is ready.
  */
 public final class AkkaRuntime implements AutoCloseable {
 
-    /** Far more than ever happens within a second in a trial that ends. */
+    /** Far more events per virtual second than any finite trial has. */
     private static final int MOST_IN_A_SECOND = 1_000_000;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -55,7 +55,7 @@ public final class AkkaRuntime implements AutoCloseable {
         drain();
     }
 
-    /** A new system, warmed up: what Akka starts at first use has been used. */
+    /** Creates a system, and warms up what Akka initializes lazily. */
     public static AkkaRuntime create() {
         var runtime = new AkkaRuntime();
         runtime.begin(0);
@@ -70,7 +70,7 @@ public final class AkkaRuntime implements AutoCloseable {
         return runtime;
     }
 
-    /** The clock of all trials; it begins anew with each. */
+    /** The clock, which is reset for each trial. */
     public VirtualTime time() {
         return time;
     }
@@ -87,12 +87,12 @@ public final class AkkaRuntime implements AutoCloseable {
         threadChance = Optional.of(ThreadChance.begin(chance.of("akka").nextLong()));
     }
 
-    /** From now on events and snapshots go there. */
+    /** Sets the database for events and snapshots. */
     public void use(VirtualDatabase database) {
         trial.use(database);
     }
 
-    /** The same, and those of that id stay there until the trial ends. */
+    /** The same, and binds that persistence ID to it until the trial ends. */
     public void use(String persistenceId, VirtualDatabase database) {
         trial.use(persistenceId, database);
     }
@@ -110,10 +110,10 @@ public final class AkkaRuntime implements AutoCloseable {
     }
 
     /**
-     * Lets the trial go on until {@code untilNanos} since it began; the clock stands there afterwards.
+     * Runs the trial until its clock shows {@code untilNanos}.
      *
      * @throws ForeignThreadException when another thread took part
-     * @throws EndlessException when so much happens that it would never end
+     * @throws EndlessException if the trial loops without advancing time
      */
     public void runUntil(long untilNanos) {
         drain();
@@ -142,9 +142,9 @@ public final class AkkaRuntime implements AutoCloseable {
         }
     }
 
-    /** Lets everybody take turns until nobody has anything to do; no time passes. */
+    /** Runs the ready mailboxes until all are empty, without advancing time. */
     public void drain() {
-        // Whoever runs may make others ready.
+        // A task can make other mailboxes ready.
         while (!paused && ready.runOne()) {
             count();
         }
@@ -164,7 +164,7 @@ public final class AkkaRuntime implements AutoCloseable {
         }
     }
 
-    /** What a thread other than the trial's did, when one did something. */
+    /** The first use by a thread other than the trial's, if any. */
     public Optional<String> foreignThread() {
         return ready.foreign();
     }
@@ -175,7 +175,7 @@ public final class AkkaRuntime implements AutoCloseable {
     }
 
     /**
-     * Ends the trial: all actors of it stop, and nothing of it is left.
+     * Ends the trial, and stops all its actors and timers.
      *
      * @throws IllegalStateException when an actor lives on
      */
@@ -194,7 +194,7 @@ public final class AkkaRuntime implements AutoCloseable {
         }
     }
 
-    /** Lets the system go. */
+    /** Terminates the actor system. */
     @Override
     public void close() {
         begin(0);
@@ -225,12 +225,12 @@ public final class AkkaRuntime implements AutoCloseable {
         return config.withFallback(reference).resolve();
     }
 
-    /** Akka waits for its guardians while it starts: what they need is done by whoever waits. */
+    /** Akka blocks on its guardian actors while it starts, so the blocked thread has to run them. */
     private final class Draining implements BlockContext {
         @Override
         public <T> T blockOn(Function0<T> thunk, CanAwait permission) {
             while (ready.runOne()) {
-                // Until what is waited for has happened.
+                // Runs the tasks that the caller waits for.
             }
             return thunk.apply();
         }

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.runtime;
 
-/** Things happen over and over, and time hardly passes: the trial would never end. */
+/** Events repeat while almost no virtual time passes, so the trial would never end. */
 public final class EndlessException extends RuntimeException {
 
     private static final long serialVersionUID = 1;

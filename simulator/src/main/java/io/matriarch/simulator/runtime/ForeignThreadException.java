@@ -1,6 +1,6 @@
 package io.matriarch.simulator.runtime;
 
-/** A thread other than the trial's took part: what it did has no place in virtual time, so the trial means nothing. */
+/** A thread other than the trial's took part, so the trial is not deterministic and its result is void. */
 public final class ForeignThreadException extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 
 /**
- * The executor of every dispatcher: mailboxes that have something to do wait here, and any of them may be next. A mailbox stands
- * here at most once and works off one message a turn, so every interleaving that keeps the order within each mailbox can come up.
+ * The executor of every dispatcher, which runs the ready mailboxes in random order. A mailbox is queued at most once
+ * and processes one message per turn, so every interleaving that keeps each mailbox's order is possible.
  */
 final class ReadyTasks implements ExecutionContext {
 
@@ -22,7 +22,7 @@ final class ReadyTasks implements ExecutionContext {
     private Thread owner = Thread.currentThread();
     private volatile @Nullable String foreign;
 
-    /** From now on the calling thread is the only one, and {@code chance} says who is next. Nobody may be ready. */
+    /** Binds the executor to the calling thread and sets the random order. No task may be ready. */
     void begin(RandomGenerator chance) {
         if (size > 0) {
             throw new IllegalStateException("%d tasks of the last trial are left".formatted(size));
@@ -43,7 +43,7 @@ final class ReadyTasks implements ExecutionContext {
     }
 
     /**
-     * Says no to any thread but the trial's, and remembers that.
+     * Rejects and records a call from any thread but the trial's.
      *
      * @throws RejectedExecutionException when another thread calls
      */
@@ -58,13 +58,13 @@ final class ReadyTasks implements ExecutionContext {
         }
     }
 
-    /** What another thread tried first. */
+    /** The first call from another thread. */
     Optional<String> foreign() {
         return Optional.ofNullable(foreign);
     }
 
     /**
-     * Lets one task run.
+     * Runs one task.
      *
      * @return false when none was ready
      */
@@ -82,7 +82,7 @@ final class ReadyTasks implements ExecutionContext {
         return true;
     }
 
-    /** How many tasks have run since it began. */
+    /** How many tasks have run in this trial. */
     long turns() {
         return turns;
     }

@@ -13,7 +13,7 @@ import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 
-/** Persists an event and recovers, so that whatever Akka starts at first use is started before the first trial. */
+/** Persists an event and recovers, so that Akka's lazy initialization happens before the first trial. */
 final class Rehearsal extends EventSourcedBehaviorWithEnforcedReplies<ActorRef<String>, ClusterEvent, Integer> {
 
     private static final long ENOUGH_NANOS = Duration.ofSeconds(1).toNanos();
@@ -24,7 +24,7 @@ final class Rehearsal extends EventSourcedBehaviorWithEnforcedReplies<ActorRef<S
                 SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2));
     }
 
-    /** In the trial that has just begun. */
+    /** Runs it in the current trial. */
     static void in(AkkaRuntime runtime) {
         var answers = new int[1];
         ActorRef<String> audience = runtime.spawn(Behaviors.receiveMessage(answer -> {

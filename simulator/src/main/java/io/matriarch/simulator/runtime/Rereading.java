@@ -18,7 +18,7 @@ public final class Rereading {
     private Rereading() {}
 
     /**
-     * The first event, or snapshot, that does not come back as it was written.
+     * The first event or snapshot that changes in a round trip.
      *
      * @param empty the state before the first event
      */

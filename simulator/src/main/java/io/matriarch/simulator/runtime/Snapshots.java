@@ -25,7 +25,7 @@ final class Snapshots {
         this.random = random;
     }
 
-    /** Trials are too short for snapshots of their own, so an old one is made when it is wanted. */
+    /** Makes the next recovery find an old snapshot. Trials are too short to take any, so it is built on demand. */
     void offerStale() {
         stale = true;
     }

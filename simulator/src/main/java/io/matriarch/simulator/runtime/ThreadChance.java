@@ -6,11 +6,11 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 
 /**
- * The state of {@link java.util.concurrent.ThreadLocalRandom}, which Akka draws from (uids of actors, jitter of back-offs). Needs
- * {@code --add-opens java.base/java.lang=ALL-UNNAMED}.
+ * The state of {@link java.util.concurrent.ThreadLocalRandom}, which Akka draws from (uids of actors, jitter of
+ * back-offs). Needs {@code --add-opens java.base/java.lang=ALL-UNNAMED}.
  *
- * <p>That generator adds twice the number of its thread at each step. So the same seed means the same on every thread only while
- * all threads have the same number, and during a trial they have.
+ * <p>That generator adds twice the thread's ID at each step. During a trial the thread therefore gets a fixed ID, so
+ * that a seed gives the same numbers on every thread.
  */
 final class ThreadChance {
 
@@ -19,25 +19,25 @@ final class ThreadChance {
 
     private static final Field NUMBER = number();
 
-    /** No thread of the JVM has it by itself. */
+    /** An ID that no real thread has. */
     private static final long IN_A_TRIAL = 1L << 40;
 
-    /** What the thread's number was before. */
+    /** The thread's real ID. */
     private final long ownNumber = Thread.currentThread().threadId();
 
     private ThreadChance() {}
 
-    /** Makes the calling thread draw the same numbers after the same seed as any other, until {@link #end} is called on it. */
+    /** Seeds the calling thread's generator and fixes its ID, until {@link #end} is called on that thread. */
     static ThreadChance begin(long seed) {
         var own = new ThreadChance();
         renumber(IN_A_TRIAL);
-        // A probe of 0 would make the first draw seed itself from somewhere else.
+        // With a probe of 0 the first draw would reseed the generator.
         PROBE.set(Thread.currentThread(), 1);
         SEED.set(Thread.currentThread(), seed);
         return own;
     }
 
-    /** Gives the calling thread its own number back. */
+    /** Restores the calling thread's ID. */
     void end() {
         renumber(ownNumber);
     }

@@ -15,12 +15,12 @@ final class TrialSetup extends Setup {
     private @Nullable ActorRef journal;
     private @Nullable ActorRef snapshots;
 
-    /** Tells a plugin to forget all it knows: it fails with {@link Renewed}, and is made anew. */
+    /** Makes a plugin fail with {@link Renewed}, so that it restarts without state. */
     enum Renew {
         RENEW
     }
 
-    /** Not a failure; Akka knows no other way to make an actor anew. */
+    /** Not a real failure: Akka restarts an actor only after an exception. */
     static final class Renewed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -51,7 +51,7 @@ final class TrialSetup extends Setup {
         snapshots = actor;
     }
 
-    /** Circuit breakers and answers that were on their way are of the last trial; where there are none, time is saved. */
+    /** Restarts the plugins if the last trial may have left circuit breaker state or pending replies. */
     void renewPlugins() {
         var untouched = byPersistenceId.values().stream().allMatch(VirtualDatabase::leavesNoTrace);
         byPersistenceId.clear();

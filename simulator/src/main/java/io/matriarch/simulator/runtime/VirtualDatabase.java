@@ -31,9 +31,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database under the journal of one trial. A row is known by persistence id and sequence number, and a second one of the same
- * key is refused. An insert is committed in the middle of its time and answered at the end: what happens in between makes it
- * ambiguous, as with any database.
+ * The journal's database in one trial. The key of a row is its persistence ID and sequence number, and duplicates are
+ * refused. An insert commits halfway through its duration and is answered at the end, so a fault in between makes its
+ * outcome ambiguous.
  */
 public final class VirtualDatabase implements JournalHead {
 
@@ -61,7 +61,7 @@ public final class VirtualDatabase implements JournalHead {
 
     private record Row(PersistentRepr stored, Persisted persisted) {}
 
-    /** One transaction, from its client's point of view until it is answered. */
+    /** One transaction, until it is answered. */
     private static final class Insert {
         private final String client;
         private final List<PersistentRepr> rows;
@@ -81,7 +81,7 @@ public final class VirtualDatabase implements JournalHead {
         }
     }
 
-    /** An empty database; where {@code history} takes down every word, events go through the production codec. */
+    /** An empty database. If {@code history} records every detail, events go through the production codec. */
     public VirtualDatabase(VirtualTime time, Chance chance, Calibration calibration, History history) {
         this.time = time;
         this.random = chance.of("journal");
@@ -100,7 +100,7 @@ public final class VirtualDatabase implements JournalHead {
         down = on;
     }
 
-    /** Every call takes so much longer. */
+    /** Adds a delay to every call. */
     public void beSlow(Duration more) {
         disturbed = true;
         slowness = more;
@@ -111,7 +111,7 @@ public final class VirtualDatabase implements JournalHead {
         ambiguity = probability;
     }
 
-    /** The result returns the events of that id to what they are now, and deletes its snapshots. */
+    /** Returns the action that restores the present events of that ID and deletes its snapshots. */
     public Runnable backUp(String persistenceId) {
         var copy = new TreeMap<>(rows(persistenceId));
         return () -> {
@@ -120,30 +120,30 @@ public final class VirtualDatabase implements JournalHead {
         };
     }
 
-    /** The next recovery that can be misled finds a snapshot of some earlier state. */
+    /** The next recovery of more than one event finds a snapshot of an earlier state. */
     public void offerStaleSnapshot() {
         snapshots.offerStale();
     }
 
-    /** Calls {@code hook} once, with the client's name, right after the next commit and before anybody is told. */
+    /** Calls {@code hook} once with the client's name, after the next commit and before its answer. */
     public void afterNextCommit(Consumer<String> hook) {
         afterNextCommit = Optional.of(hook);
     }
 
-    /** Takes {@link #afterNextCommit} back. */
+    /** Cancels {@link #afterNextCommit}. */
     public void forgetHook() {
         afterNextCommit = Optional.empty();
     }
 
-    /** What comes from {@code actor} comes from the process {@code client}. */
+    /** Attributes the calls of {@code actor} to the process {@code client}. */
     public void introduce(ActorRef actor, String client) {
         clients.put(actor, client);
     }
 
     /**
-     * The process is dead: what it had not committed is committed or not, and nobody is told. Its plugin has died with it. As all
-     * processes of a trial share one, which answers in order, that one must not wait: the others would wait with it, until its
-     * circuit breaker gives up.
+     * The process has died, and each of its open inserts randomly commits or aborts. They are answered at once: all
+     * processes of a trial share one plugin that answers in order, so the others would otherwise wait until its circuit
+     * breaker opens.
      */
     public void clientDied(String client) {
         for (var insert : underWay) {
@@ -167,7 +167,7 @@ public final class VirtualDatabase implements JournalHead {
         return journal.computeIfAbsent(persistenceId, id -> new TreeMap<>());
     }
 
-    /** Past the plugin: it waits for nobody's insert, and leaves no trace in the plugin. */
+    /** Bypasses the plugin, so it waits for no insert and leaves no state there. */
     @Override
     public void ask(String persistenceId, Consumer<OptionalLong> answered) {
         var takesNanos = delay.drawNanos(readers) + slowness.toNanos();
@@ -216,7 +216,7 @@ public final class VirtualDatabase implements JournalHead {
         hook.ifPresent(h -> h.accept(insert.client));
     }
 
-    /** Whether its clients are as if it had never been called: no call has failed or taken long, none is under way. */
+    /** Whether the plugins are unaffected: no call has failed or been slow, and none is in progress. */
     boolean leavesNoTrace() {
         return !disturbed && callsUnderWay == 0;
     }
@@ -253,7 +253,7 @@ public final class VirtualDatabase implements JournalHead {
         insert.waiting.forEach(Runnable::run);
     }
 
-    /** As the plugin of production does, it waits for the client's own insert that is under way. */
+    /** Like the production plugin, it first waits for the client's own insert in progress. */
     void highest(@Nullable ActorRef asking, String persistenceId, Consumer<Long> done, Consumer<Throwable> failed) {
         var client = client(asking);
         for (var insert : underWay) {
@@ -345,7 +345,7 @@ public final class VirtualDatabase implements JournalHead {
         return asking == null ? "nobody" : clients.getOrDefault(asking, "somebody");
     }
 
-    /** Akka gives each incarnation of an actor a random id; a trial needs one that comes out the same again. */
+    /** Akka gives each incarnation of an actor a random ID; a trial needs a reproducible one. */
     private String writer(String client, PersistentRepr row) {
         return writers.computeIfAbsent(
                 row.writerUuid(), uuid -> client + "/" + incarnations.merge(client, 1, Integer::sum));

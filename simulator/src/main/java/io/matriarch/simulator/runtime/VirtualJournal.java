@@ -17,8 +17,8 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
- * The journal that actors of a trial write to: the rows are in {@link VirtualDatabase}. Circuit breaker, order of answers and
- * replay filter are Akka's own, as in production. For Akka, which makes it by its name.
+ * Akka's journal plugin for trials, which stores its rows in {@link VirtualDatabase}. The circuit breaker, the order of
+ * answers and the replay filter are Akka's own. Akka instantiates it by name.
  */
 public final class VirtualJournal extends AsyncWriteJournal {
 
@@ -32,7 +32,7 @@ public final class VirtualJournal extends AsyncWriteJournal {
         trial.journalIs(self());
     }
 
-    /** The interface below does not say who asks. */
+    /** Notes the calling actor, which the plugin's methods are not told. */
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         switch (message) {

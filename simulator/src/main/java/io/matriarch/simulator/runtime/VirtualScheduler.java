@@ -11,15 +11,15 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Akka's scheduler on virtual time. Akka makes it by its name, with three arguments that are of no use here; the clock is what
- * {@link #CREATING} holds at that moment.
+ * Akka's scheduler on virtual time. Akka instantiates it by name with fixed arguments, so it takes its clock from
+ * {@link #CREATING}.
  */
 public final class VirtualScheduler extends AbstractScheduler {
 
     /** Bound while an actor system is being created. */
     static final ScopedValue<Clockwork> CREATING = ScopedValue.newInstance();
 
-    /** The clock, and who guards the door to it. */
+    /** The clock, and the executor that rejects foreign threads. */
     record Clockwork(VirtualTime time, ReadyTasks door) {}
 
     private final VirtualTime time;
@@ -47,7 +47,7 @@ public final class VirtualScheduler extends AbstractScheduler {
         return new Repeated(initialDelay.toNanos(), interval.toNanos(), task, executor);
     }
 
-    /** What Akka would say of a clock that ticks each millisecond; ours is exact. */
+    /** Akka's value for a clock that ticks each millisecond; this one is exact. */
     @Override
     public double maxFrequency() {
         return 1_000;

@@ -11,7 +11,7 @@ import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
-/** The snapshots of a trial, in {@link VirtualDatabase}. For Akka, which makes it by its name. */
+/** Akka's snapshot plugin for trials, backed by {@link VirtualDatabase}. Akka instantiates it by name. */
 public final class VirtualSnapshotStore extends SnapshotStore {
 
     private final TrialSetup trial =

@@ -76,7 +76,7 @@ public final class StandInFleet {
         return fleet;
     }
 
-    /** The executor would keep a failure to itself. */
+    /** The executor would swallow an exception. */
     private static Runnable logged(Runnable task) {
         return () -> {
             try {
@@ -90,7 +90,7 @@ public final class StandInFleet {
     /**
      * Opens a control channel, which replaces the instance's earlier one once it says hello.
      *
-     * @param toOrchestrator gets each line of the agent, without its end; must not block
+     * @param toOrchestrator receives each line of the agent, without its line break; must not block
      * @return takes each line of the orchestrator
      */
     public Consumer<String> connect(InstanceId instance, Consumer<String> toOrchestrator) {
