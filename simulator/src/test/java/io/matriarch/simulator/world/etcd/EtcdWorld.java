@@ -89,7 +89,7 @@ final class EtcdWorld {
         return awaited;
     }
 
-    /** The answer, which comes within a keepalive's patience. */
+    /** The answer, which comes within a keepalive's timeout. */
     LeaseAnswer call(VirtualLease lease, LeaseCall call) {
         var awaited = send(lease, call);
         var end = time.nowNanos() + Duration.ofSeconds(2).toNanos();

@@ -126,7 +126,7 @@ final class NodeWorld {
         return link;
     }
 
-    /** A link to an agent that leads and whose server accepts writes. */
+    /** A link to the agent of a writable primary. */
     Link leading() {
         var link = attached();
         link.send(lead(1));

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Agents that report an empty host, hear everything and say nothing more; and an etcd without a leader key. */
+/** Agents that report an empty host, accept every message and send nothing more; and an etcd without a leader key. */
 final class SilentAgents implements NodeConnector, LeaderWatch {
 
     /** What one agent was told. */

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A few servers on a virtual network, and somebody who gives them works and waits. */
+/** A few servers on a virtual network, with methods that run an agent's work on them and wait for it. */
 final class Herd {
 
     final VirtualTime time = new VirtualTime();

@@ -22,7 +22,7 @@ class ReplicationTest {
         return ((WorkResult.Fitted) herd.perform(seq, new ServerWork.CheckFit(Herd.upstream(leader)))).fit();
     }
 
-    /** 2 leads on a timeline of its own, and 1 has more on the old one. */
+    /** Server 2 is primary on a new timeline, and server 1 has more WAL on the old one. */
     private static Herd diverged() {
         var herd = Herd.streaming(3);
         herd.cutOff(1);
