@@ -1,5 +1,7 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -134,7 +136,7 @@ public final class AgentFiles implements AutoCloseable {
      */
     Pledge pledge() throws IOException {
         var file = directory.resolve("state.json");
-        forceDirectory();
+        ServerFiles.sync(directory);
         return Files.exists(file) ? ProtocolJson.read(Files.readString(file), Pledge.class) : Pledge.NONE;
     }
 
@@ -144,13 +146,13 @@ public final class AgentFiles implements AutoCloseable {
      */
     public void keep(Pledge pledge) throws IOException {
         state.replace(ProtocolJson.write(pledge) + "\n");
-        forceDirectory();
+        ServerFiles.sync(directory);
     }
 
     /** The systemd unit does nothing without {@code service.sh}, which the orchestrator writes whenever it starts an agent. */
     void disableStartAtBoot() throws IOException {
         Files.deleteIfExists(directory.resolve("service.sh"));
-        forceDirectory();
+        ServerFiles.sync(directory);
     }
 
     /** Where to bind the control socket. */
@@ -209,26 +211,7 @@ public final class AgentFiles implements AutoCloseable {
 
     /** Replaces a file atomically, with fsync of the content before the rename and of the directory after it. */
     private void write(String name, String text) throws IOException {
-        var fresh = directory.resolve("." + name + ".new");
-        Files.deleteIfExists(fresh);
-        try (var channel = FileChannel.open(
-                fresh,
-                new TreeSet<>(List.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)),
-                PosixFilePermissions.asFileAttribute(PRIVATE_FILE))) {
-            var bytes = StandardCharsets.UTF_8.encode(text);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        forceDirectory();
-    }
-
-    private void forceDirectory() throws IOException {
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        new ServerFiles(OsAccount.ofThisProcess()).write(directory.resolve(name), text);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
@@ -66,7 +67,7 @@ final class Following {
         } else if (system.filter(turn.server::isForeignTo).isPresent()) {
             turn.blockedBy("the data directory has a different system identifier than the cluster: "
                     + turn.server.data().orElseThrow().system());
-        } else if (leaderReady && turn.server.isUp() && StandbyLimits.needRestart(turn.server.seen())) {
+        } else if (leaderReady && turn.server.isUp() && ServerErrors.needRestart(turn.server.seen())) {
             turn.serve(turn.stop());
         } else if (!Rebuilding.keeps(turn, leaderReady, leader)
                 && (!turn.server.isUp() || !BlockedReplay.pursue(turn, leader))) {

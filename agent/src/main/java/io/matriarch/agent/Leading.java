@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.internal.parameter.StandbyLimits;
 import io.matriarch.protocol.agent.Assignment;
@@ -154,7 +155,7 @@ final class Leading {
                     .formatted(
                             goal.notBefore().orElseThrow(),
                             position.map(Lsn::toString).orElse("none")));
-        } else if (StandbyLimits.needRestart(turn.server.seen())) {
+        } else if (ServerErrors.needRestart(turn.server.seen())) {
             turn.serve(turn.stop());
         } else if (ReplayGate.isPassed(turn, goal)
                 && LeaseKeeping.isHeldFor(turn, goal)

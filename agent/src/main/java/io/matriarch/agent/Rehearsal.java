@@ -315,7 +315,7 @@ final class Rehearsal {
     private static EtcdTransaction.Answer done(EtcdTransaction transaction) {
         var read = transaction.then().stream()
                 .filter(operation -> operation instanceof EtcdTransaction.Operation.Read)
-                .map(_ -> Optional.<LeaderSnapshot.Stored>empty())
+                .map(_ -> Optional.<EtcdTransaction.Stored>empty())
                 .toList();
         return new EtcdTransaction.Answer(true, read, 1);
     }

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.ServerLog;
 import java.time.Duration;
@@ -193,7 +194,7 @@ final class RepairProgress {
                     restarted(turn);
                 }
                 if (turn.repair.failures() == HOPELESS
-                        && ServerLog.showsFailedRecovery(why)
+                        && ServerErrors.showsFailedRecovery(why)
                         && !turn.isToLead()
                         && Shortages.of(turn.server.seen()).isEmpty()) {
                     turn.repair = turn.repair.withMustClone(true);

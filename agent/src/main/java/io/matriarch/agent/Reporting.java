@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.Duty.Busy;
 import io.matriarch.agent.Watch.Wanted;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
@@ -435,7 +436,7 @@ final class Reporting {
                                         + turn.server
                                                 .seen()
                                                 .failure()
-                                                .filter(ServerLog::isQuoted)
+                                                .filter(ServerErrors::isQuoted)
                                                 .map(": %s"::formatted)
                                                 .orElse(""))
                                 : Optional.empty())

@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
@@ -110,7 +111,7 @@ final class StandbyLeading {
         var follows = turn.server.following().equals(Optional.of(upstream));
         if (!turn.server.isUp()) {
             runAlone(turn, "starting as a standby");
-        } else if (StandbyLimits.needRestart(turn.server.seen())) {
+        } else if (ServerErrors.needRestart(turn.server.seen())) {
             turn.serve(turn.stop());
         } else if (turn.duty.side().isEmpty() && !(follows && Following.isStreamingFrom(turn, upstream))) {
             if (!follows && (fit instanceof Fit.CanStream || fit instanceof Fit.InArchive) && turn.mayTry()) {

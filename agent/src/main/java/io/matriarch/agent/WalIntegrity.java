@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.protocol.Withers;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -232,7 +233,7 @@ record WalIntegrity(
         return server.seen()
                 .failure()
                 .filter(error ->
-                        ServerLog.isQuoted(error) && server.data().orElseThrow().standby())
+                        ServerErrors.isQuoted(error) && server.data().orElseThrow().standby())
                 .filter(_ -> server.crashed()
                         && turn.repair.failures() >= CRASHES
                         && Shortages.of(server.seen()).isEmpty())

@@ -142,7 +142,7 @@ final class OldClustersTest {
                 var request = (LeaseStep.Transact<R>) step;
                 var read = request.transaction().then().stream()
                         .map(operation -> ((EtcdTransaction.Operation.Read) operation).key())
-                        .map(key -> Optional.of(new LeaderSnapshot.Stored("", 1, 1)).filter(_ -> exists.test(key)))
+                        .map(key -> Optional.of(new EtcdTransaction.Stored("", 1, 1)).filter(_ -> exists.test(key)))
                         .toList();
                 var end = request.then().apply(new EtcdReply.Answer<>(new EtcdTransaction.Answer(true, read, 1)));
                 done.accept(((LeaseStep.Done<R>) end).result());

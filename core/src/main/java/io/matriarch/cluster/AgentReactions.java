@@ -30,8 +30,8 @@ public final class AgentReactions {
                 && state.leader().isPresent()
                 && !state.isOutdated()
                 && state.handover().isEmpty()
-                && !MajorUpgrade.isOffline(state)
-                && !SiteSwitch.isOffline(state)
+                && !state.isOfflineForUpgrade()
+                && !state.isOfflineForSiteSwitch()
                 && state.change()
                         .filter(change -> change instanceof LeadershipChange.Failover failover
                                 && failover.restored().isPresent())

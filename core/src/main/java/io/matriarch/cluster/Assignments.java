@@ -53,7 +53,7 @@ public final class Assignments {
         if (isLeaving(id)) {
             return Optional.of(new Assignment.Rest(state.epoch()));
         }
-        if (SiteSwitch.isOffline(state) && state.isLedBy(id)) {
+        if (state.isOfflineForSiteSwitch() && state.isLedBy(id)) {
             var pair = SitePair.of(state.settings()).orElseThrow();
             return Optional.of(new Assignment.Follow(
                             state.epoch(), SitePair.LINK, pair.hosts().getFirst(), pair.port(), false, state.system())
@@ -239,7 +239,7 @@ public final class Assignments {
             Optional<Lsn> notBefore,
             Quorum quorum,
             Optional<RecordedHistory> history) {
-        var token = SiteSwitch.in(state, SiteSwitch.Phase.PROMOTING).flatMap(SiteSwitch::token);
+        var token = state.siteSwitchIn(SiteSwitch.Phase.PROMOTING).flatMap(SiteSwitch::token);
         return new Assignment.Lead(
                         epoch,
                         mayInitialize,

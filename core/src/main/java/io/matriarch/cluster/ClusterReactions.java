@@ -127,9 +127,9 @@ public final class ClusterReactions {
 
     /** Clients wait for a site that catches up, and agents do not report a new position at once. */
     private Reaction besideSiteSwitch() {
-        var reaction = SiteSwitch.isOffline(state) ? Reaction.none() : react();
+        var reaction = state.isOfflineForSiteSwitch() ? Reaction.none() : react();
         return reaction.needs().isEmpty()
-                        && SiteSwitch.in(state, SiteSwitch.Phase.CATCHING_UP).isPresent()
+                        && state.siteSwitchIn(SiteSwitch.Phase.CATCHING_UP).isPresent()
                 ? new Reaction(reaction.events(), new TreeSet<>(List.of(Assessment.Need.FRESH_REPORTS)))
                 : reaction;
     }

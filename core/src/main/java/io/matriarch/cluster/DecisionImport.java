@@ -116,7 +116,7 @@ final class DecisionImport {
 
     private void abandonOwnChange(LoggedDecision entry) {
         var reason = "it was not stored in etcd before the agent of %s took over deciding".formatted(entry.decider());
-        SiteSwitch.in(state, SiteSwitch.Phase.STOPPING)
+        state.siteSwitchIn(SiteSwitch.Phase.STOPPING)
                 .ifPresent(own -> add(
                         new SiteSwitchEnded(own.operation(), false, "the site switch was aborted: " + reason, now)));
         state.change()

@@ -125,7 +125,7 @@ final class Directives {
                         && switchover.isBeingPrepared()
                         && switchover.from().equals(id))
                 .map(LeadershipChange::operation)
-                .or(() -> SiteSwitch.in(state, SiteSwitch.Phase.CHECKPOINT)
+                .or(() -> state.siteSwitchIn(SiteSwitch.Phase.CHECKPOINT)
                         .filter(_ -> state.isLedBy(id))
                         .map(SiteSwitch::operation))
                 .flatMap(operation -> perform(state, id, operation, ToAgent.Work.CHECKPOINT));

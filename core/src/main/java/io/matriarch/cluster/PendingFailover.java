@@ -23,7 +23,7 @@ record PendingFailover(DecisionContext context, InstanceId primary, Suspicion su
         var state = context.state();
         return state
                 .suspicion()
-                .filter(_ -> state.change().isEmpty() && !MajorUpgrade.isOffline(state))
+                .filter(_ -> state.change().isEmpty() && !state.isOfflineForUpgrade())
                 .flatMap(suspicion ->
                         state.leader().map(leader -> new PendingFailover(context, leader.instance(), suspicion)))
                 .stream();

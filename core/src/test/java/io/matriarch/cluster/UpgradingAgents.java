@@ -133,7 +133,7 @@ public final class UpgradingAgents {
                 .orElseGet(() -> MembershipProgress.events(
                         scene.state(), scene.seen(), Timings.of(scene.state().settings()), now));
         events.forEach(scene::happened);
-        assertThat(AgentReactions.mayDecideOn(scene.state())).isEqualTo(!MajorUpgrade.isOffline(scene.state()));
+        assertThat(AgentReactions.mayDecideOn(scene.state())).isEqualTo(!scene.state().isOfflineForUpgrade());
     }
 
     private void follow(int seq, Assignment assignment) {

@@ -300,7 +300,7 @@ final class DeciderKey {
     }
 
     private static boolean isOffline(ClusterState state) {
-        return MajorUpgrade.isOffline(state) || SiteSwitch.isOffline(state);
+        return state.isOfflineForUpgrade() || state.isOfflineForSiteSwitch();
     }
 
     /** Whether etcd has the state after that many events, or a later one. */

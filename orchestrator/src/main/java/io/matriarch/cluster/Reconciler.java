@@ -64,7 +64,7 @@ final class Reconciler {
     private ClockWatch clockWatch;
     private Optional<DeciderKey> deciderKey = Optional.empty();
     private OwnStall stall = new OwnStall();
-    private BackupCalendar calendar = BackupCalendar.from(Instant.MIN);
+    private BackupCalendar calendar = BackupCalendar.from(ClusterDecider.RULES, Instant.MIN);
     private Duration tickEvery = TICK;
     private Instant refreshedAt = Instant.MIN;
     /** The number of the last supervisor's message that was handled. */
@@ -108,7 +108,7 @@ final class Reconciler {
         supervisors = new Crew(context, surroundings, idle);
         drivers = new Drivers(surroundings, others, mailbox::run);
         refreshedAt = Instant.MIN;
-        calendar = BackupCalendar.from(clock.instant());
+        calendar = BackupCalendar.from(ClusterDecider.RULES, clock.instant());
         tick(TICK);
     }
 

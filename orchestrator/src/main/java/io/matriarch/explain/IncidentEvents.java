@@ -184,7 +184,7 @@ final class IncidentEvents {
                 .filter(instance -> instance.membership() == Membership.JOINED)
                 .map(InstanceState::id)
                 .toList();
-        return !MajorUpgrade.isOffline(state)
+        return !state.isOfflineForUpgrade()
                 && (UpgradeIncident.lastStart(this).isEmpty()
                         || last().event() instanceof FailoverCompleted
                         || state.standbys().count(joined) >= state.standbys().acknowledgements());

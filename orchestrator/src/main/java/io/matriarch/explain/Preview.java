@@ -53,7 +53,7 @@ public record Preview(
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> ClusterDecider.decide(state, command, seen, live.at(), PolicyRun.IDS));
         var plan = decision instanceof Decision.Accepted accepted
-                ? Optional.of(Planner.of(DecisionContext.withBackups(view, now), command, accepted.events()))
+                ? Optional.of(Planner.of(ClusterDecider.RULES, view.contextWithBackups(now), command, accepted.events()))
                 : Optional.<Plan>empty();
         var ruling = ruling(state, live, decision);
         return new Preview(

@@ -38,7 +38,7 @@ record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
         return transact(List.of(new Operation.Read(keys.leader())))
                 .read()
                 .getFirst()
-                .map(LeaderSnapshot.Stored::value);
+                .map(EtcdTransaction.Stored::value);
     }
 
     /**

@@ -96,7 +96,7 @@ final class ReleaseStepsTest implements HandoverHosts, EtcdCaller {
     public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
         if (step instanceof LeaseStep.Transact<R>(var _, var then)) {
             // The leader key stays until its lease expires.
-            var key = Optional.of(new LeaderSnapshot.Stored(primary.toString(), 1, 1));
+            var key = Optional.of(new EtcdTransaction.Stored(primary.toString(), 1, 1));
             call(then.apply(new EtcdReply.Answer<>(new EtcdTransaction.Answer(true, List.of(key), 1))), patience, done);
         } else if (step instanceof LeaseStep.Done<R>(var result)) {
             done.accept(result);

@@ -1,5 +1,16 @@
 package io.matriarch.http;
 
+import io.matriarch.protocol.cluster.Rollout;
+import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.cluster.Standstill;
+import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.OwnSettings;
+import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.spec.Farewell;
+import io.matriarch.protocol.cluster.Adoption;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -24,6 +35,20 @@ final class Schemas {
 
     /** Begins the name of a type without {@link Schema}: a part of the replayed state. */
     static final String REPLAYED = "Replayed";
+
+    /** A released schema keeps its name, although its type has another. */
+    private static final Map<Class<?>, String> RELEASED_NAMES = Map.ofEntries(
+            Map.entry(Adoption.class, "Adoption"),
+            Map.entry(Farewell.class, "Farewell"),
+            Map.entry(GivenUp.class, "GivenUp"),
+            Map.entry(Interior.class, "Interior"),
+            Map.entry(Origin.class, "Origin"),
+            Map.entry(OwnSettings.class, "OwnSettings"),
+            Map.entry(Periphery.class, "Periphery"),
+            Map.entry(Restoration.class, "Restoration"),
+            Map.entry(Standstill.class, "Standstill"),
+            Map.entry(VirtualAddressSpec.class, "VirtualAddressSpec"),
+            Map.entry(Rollout.Turn.class, "Turn"));
 
     private static final JsonMapper JSON = WireJson.lenient();
 
@@ -87,10 +112,15 @@ final class Schemas {
                 .map(value -> of(value.getType(), Optional.empty()));
     }
 
+    private static String releasedName(Class<?> type) {
+        var outer = type.getEnclosingClass();
+        return (outer == null ? "" : releasedName(outer)) + RELEASED_NAMES.getOrDefault(type, type.getSimpleName());
+    }
+
     private ObjectNode reference(Class<?> type) {
         var declared = Optional.ofNullable(type.getAnnotation(Schema.class));
         var name = declared.map(Schema::value)
-                .orElseGet(() -> REPLAYED + type.getName().replaceAll(".*\\.|\\$", ""));
+                .orElseGet(() -> REPLAYED + releasedName(type));
         var owner = names.putIfAbsent(name, type);
         if (owner == null) {
             named.put(name, definition(type, declared.isPresent() ? javadocs.of(type) : Javadocs.Prose.NONE));

@@ -2,7 +2,7 @@ package io.matriarch.agent.decider;
 
 import io.matriarch.lease.DeciderProtocol;
 import io.matriarch.lease.DeciderView;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.MemberReport;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.internal;
 
+import io.matriarch.agent.postgres.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,8 +9,6 @@ import java.util.List;
 
 /** The systemd unit lowers the agent's nice value and OOM score. Its children inherit both, and need no privilege to raise them to 0. */
 public final class UsualPriority {
-
-    private static final int NICE_FIELD = 16;
 
     /** To be put before a command; empty unless this process is favored. */
     public static final List<String> PREFIX = prefix(Path.of("/proc/self"));
@@ -22,10 +21,9 @@ public final class UsualPriority {
             if (Files.readString(process.resolve("oom_score_adj")).startsWith("-")) {
                 words.addAll(List.of("/bin/sh", "-c", "echo 0 >/proc/self/oom_score_adj; exec \"$@\"", "sh"));
             }
-            var stat = Files.readString(process.resolve("stat"));
-            var nice = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD];
-            if (nice.startsWith("-")) {
-                words.addAll(List.of("nice", "-n", nice.substring(1)));
+            var nice = Processes.niceValue(Files.readString(process.resolve("stat")));
+            if (nice < 0) {
+                words.addAll(List.of("nice", "-n", Integer.toString(-nice)));
             }
             return List.copyOf(words);
         } catch (IOException notLinux) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.patroni;
 
+import io.matriarch.agent.postgres.internal.server.PlainJson;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -31,7 +32,6 @@ import java.util.stream.StreamSupport;
 public final class PatroniKeys {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /** Timeline, position, reason, time, leader. */
     private static final int WHOLE_LINE = 5;
@@ -217,7 +217,7 @@ public final class PatroniKeys {
     /** The timeline history among those keys, or else {@code own}. */
     public static JsonNode told(SortedMap<String, String> keys, JsonNode own) {
         try {
-            var told = MAPPER.readTree(keys.getOrDefault(HISTORY, ""));
+            var told = PlainJson.MAPPER.readTree(keys.getOrDefault(HISTORY, ""));
             return told.isArray() ? told : own;
         } catch (JsonProcessingException somebodyElses) {
             return own;

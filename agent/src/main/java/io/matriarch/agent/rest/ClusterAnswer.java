@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+import io.matriarch.agent.postgres.internal.server.PlainJson;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -27,7 +28,6 @@ import java.util.stream.Stream;
 final class ClusterAnswer {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String LEADER = "leader";
     private static final String POSITION = "xlog_location";
 
@@ -118,7 +118,7 @@ final class ClusterAnswer {
                 ? PatroniKeys.member(seen.report(), seen.config())
                 : shown.getOrDefault(key(member), "");
         try {
-            return MAPPER.readTree(text);
+            return PlainJson.MAPPER.readTree(text);
         } catch (JsonProcessingException somebodyElses) {
             return MissingNode.getInstance();
         }

@@ -6,7 +6,7 @@ import io.matriarch.agent.sidecar.AddressClaim.Stay;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.AddressRecord;
 import io.matriarch.lease.AddressSight;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;

@@ -275,7 +275,7 @@ class ContentsIT {
                         own.rolePasswords(),
                         own.backupSecrets(),
                         declared.baselines(),
-                        own.former())));
+                        own.former(), Optional.empty(), Optional.empty())));
         return server.apply(declared.spec().settings(), List.of());
     }
 

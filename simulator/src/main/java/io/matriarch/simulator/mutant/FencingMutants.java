@@ -75,7 +75,7 @@ final class FencingMutants {
                         "a healthy primary is killed as soon as a switchover starts",
                         drawn("switchover"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        callYields("agent.LeaseKeeping#isSucceededWhileStarting", "agent.AgentState$Duty#isAt", TRUE)),
+                        callYields("agent.LeaseKeeping#isSucceededWhileStarting", "agent.Duty#isAt", TRUE)),
                 mutant(
                         "starts-though-another-shall-lead",
                         "a starting primary is not killed when another instance is to be promoted",

@@ -87,7 +87,7 @@ public final class OrchestratorHooks {
         for (var event : events) {
             next = next.evolve(event);
         }
-        Inside.call(actor, "direct", next);
+        Inside.call(Inside.value(actor, "reconciler"), "direct", next);
         return effects.persist(events);
     }
 

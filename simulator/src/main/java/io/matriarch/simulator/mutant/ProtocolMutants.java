@@ -25,6 +25,7 @@ final class ProtocolMutants {
     private static final int MOST_SEEDS = 60;
 
     private static final String ACTOR = "cluster.ClusterActor#";
+    private static final String RECONCILER = "cluster.Reconciler#";
     private static final String HOOKS = "simulator.mutant.OrchestratorHooks#";
 
     private ProtocolMutants() {}
@@ -76,7 +77,7 @@ final class ProtocolMutants {
                         "the agent of a removed instance keeps running",
                         drawn("calm"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("node.NodeSupervisor#onCommand", "node.NodeSupervisor$Stop#retireAgent", FALSE)),
+                        callYields("node.NodeSupervisor#onCommand", "node.NodeCommand$Stop#retireAgent", FALSE)),
                 mutant(
                         "refused-off-the-record",
                         "refused commands are not journaled",
@@ -148,8 +149,9 @@ final class ProtocolMutants {
                         "a recovered orchestrator does not resume unfinished operations",
                         drawn("orchestrator-crashed"),
                         Invariant.NO_OPERATION_STUCK,
-                        skipCall(ACTOR + "onRecovered", "cluster.ClusterActor#direct"),
-                        skipCall(ACTOR + "react", "cluster.ClusterActor#direct")),
+                        skipCall(ACTOR + "onRecovered", RECONCILER + "direct"),
+                        skipCall(RECONCILER + "react", RECONCILER + "direct"),
+                        skipCall(RECONCILER + "carryOut", RECONCILER + "direct")),
                 mutant(
                         "event-forgotten",
                         "an event changes the replayed state but not the live state",
@@ -167,7 +169,7 @@ final class ProtocolMutants {
                         "a failover waits indefinitely for a candidate that is never promoted",
                         ElectionMutants.aCandidateCannotLead(),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.ChangeProgress#failureOf", EMPTY)),
+                        alwaysReturn("cluster.CandidateProgress#failureOf", EMPTY)),
                 mutant(
                         "acts-before-pledge",
                         "an agent acts in an epoch before persisting it",
@@ -186,7 +188,7 @@ final class ProtocolMutants {
                         strike(10, 10, 30, new Fault.JournalSlow(1.126))
                                 .and(28, 32, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn(ACTOR + "isBehindItsNews", FALSE),
+                        alwaysReturn(ACTOR + "hasUnreadMessages", FALSE),
                         // The wait for etcd would let those reports through too.
                         alwaysReturn("cluster.DeciderKey#isReserved", TRUE),
                         alwaysReturn("agent.Orders#isBack", FALSE)),
@@ -208,7 +210,7 @@ final class ProtocolMutants {
                         strike(0.2, 0.8, 0, new Fault.EtcdWatchesLost())
                                 .and(21, 21.5, 60, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        skipCall(ACTOR + "fulfil", "java.util.Optional#ifPresent"),
+                        skipCall(RECONCILER + "fulfil", "java.util.Optional#ifPresent"),
                         mapArgument(
                                 "simulator.world.etcd.VirtualLeaderWatch$Watch#looked",
                                 "simulator.time.VirtualTime#after",

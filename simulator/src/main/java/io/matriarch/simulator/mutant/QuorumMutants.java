@@ -46,7 +46,7 @@ final class QuorumMutants {
                         drawn("machine-stalled"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         callYields("agent.Reporting#hasKeptPledge", "agent.ServerView#detached", TRUE),
-                        callYields("agent.Reporting#hasKeptPledge", "agent.AgentState$Duty#isIdle", TRUE)),
+                        callYields("agent.Reporting#hasKeptPledge", "agent.Duty#isIdle", TRUE)),
                 mutant(
                         "position-from-before-the-pledge",
                         "a detached standby reports the WAL position that it had before detaching",

@@ -240,7 +240,7 @@ final class RepairMutants {
                         "a primary is demoted for a switchover whose candidate has become unavailable",
                         kept("successor-gone-before-the-leader-stops"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("cluster.ChangeProgress#onPreparation", "cluster.Streaming#isConfirmedNow", TRUE)),
+                        callYields("cluster.SwitchoverProgress#onPreparation", "cluster.Streaming#isConfirmedNow", TRUE)),
                 stability(
                         "refusal-repeated",
                         "the same refusal is journaled repeatedly",

@@ -36,7 +36,7 @@ final class AloneSinceUpgrade {
         } else if (event instanceof StandbySetChosen chosen
                 && chosen.standbys().isEmpty()
                 && !SyncPolicy.of(state.settings()).strict()
-                && MajorUpgrade.isOffline(state)
+                && state.isOfflineForUpgrade()
                 && linked.stream().noneMatch(id -> couldAcknowledge(id, state))) {
             isAlone = true;
             untilNanos = Long.MAX_VALUE;

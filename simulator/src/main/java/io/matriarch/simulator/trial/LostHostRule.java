@@ -160,7 +160,7 @@ final class LostHostRule implements History.Listener {
         // A fallback that needs an acknowledgement has committed nothing while the others are stopped.
         if (isPrimaryLost
                 && copies < (state.isQuorum() ? state.instances().size() - 1 : 1)
-                && (MajorUpgrade.isOffline(state) ? state.standbys().isEmpty() : fallbackHasRun)) {
+                && (state.isOfflineForUpgrade() ? state.standbys().isEmpty() : fallbackHasRun)) {
             return Optional.of(Exemption.ONLY_COPY_LOST);
         }
         if (isPrimaryLost

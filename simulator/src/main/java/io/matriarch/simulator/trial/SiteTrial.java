@@ -273,7 +273,7 @@ final class SiteTrial {
 
     private static boolean isUndecided(World site) {
         return Stream.of(Phase.DEMOTED, Phase.WITHDRAWING)
-                .anyMatch(phase -> SiteSwitch.in(site.state(), phase).isPresent());
+                .anyMatch(phase -> site.state().siteSwitchIn(phase).isPresent());
     }
 
     /** Returns the writable site. */

@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The ways between hosts, each direction for itself. A message takes its time, and gets lost when the way is cut at the moment it
- * is sent or at the moment it would arrive. Order is kept by whoever needs it.
- */
+/** The routes between hosts, one for each direction. A message is lost if its route is cut when it is sent or when it would arrive. Messages can overtake each other. */
 public final class Network {
 
     private static final double RETRANSMISSION_NANOS = 200e6;
@@ -26,7 +23,7 @@ public final class Network {
     private final Delay delay;
     private final Map<Place, Map<Place, Way>> ways = new HashMap<>();
 
-    /** Ways found lately, each at a place that follows from its ends: every message asks for one. */
+    /** A direct-mapped cache of routes, because every message looks one up. */
     private final @Nullable Way[] recent = new Way[RECENT];
 
     private final List<Runnable> watchers = new ArrayList<>();
@@ -37,7 +34,7 @@ public final class Network {
         this.delay = delay;
     }
 
-    /** One direction between two hosts: for whoever uses it all the time. */
+    /** One direction between two hosts. Frequent senders keep a reference to it. */
     public final class Way {
         private final Place from;
         private final Place to;
@@ -74,7 +71,7 @@ public final class Network {
         }
     }
 
-    /** The direction from here to there; always the same one. */
+    /** The route from one host to another; always the same object. */
     public Way way(Place from, Place to) {
         var place = (31 * from.hashCode() + to.hashCode()) & (RECENT - 1);
         var known = recent[place];
@@ -97,7 +94,7 @@ public final class Network {
         }
     }
 
-    /** Whether a message sent now would get through, chance aside. */
+    /** Whether the route is not cut. Packet loss only delays a message. */
     public boolean passes(Place from, Place to) {
         return way(from, to).passes();
     }
@@ -107,7 +104,7 @@ public final class Network {
         return passes(one, other) && passes(other, one);
     }
 
-    /** Cuts one direction; as often cut, as often to be mended. */
+    /** Cuts one direction. Each cut has to be undone separately. */
     public void cut(Place from, Place to) {
         way(from, to).cuts++;
         changed();
@@ -140,7 +137,7 @@ public final class Network {
         way(from, to).distanceNanos = delay.toNanos();
     }
 
-    /** Everything is open, and nothing is lost or slow. */
+    /** Undoes all cuts and disturbances. */
     public void heal() {
         ways.values()
                 .forEach(all -> all.values().forEach(way -> {

@@ -1,5 +1,7 @@
 package io.matriarch.agent.login.internal;
 
+import io.matriarch.agent.postgres.internal.socket.UnixSocket;
+import io.matriarch.agent.postgres.internal.server.SuperuserSession;
 import io.matriarch.agent.postgres.AgentSession;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.UnixSocketFactory;
@@ -86,10 +88,9 @@ final class DirectLogin {
 
     /** A connection that is closed at once takes no slot, and is not logged. */
     private boolean wakePostmaster(AgentConfig config) {
-        try (var _ = new UnixSocketFactory(UnixSocketFactory.socketIn(
+        try (var _ = UnixSocket.connect(UnixSocketFactory.socketIn(
                                 home.sockets(), config.settings().port())
-                        .toString())
-                .createSocket()) {
+                        .toString())) {
             return true;
         } catch (IOException notConnected) {
             return false;
@@ -108,7 +109,7 @@ final class DirectLogin {
             var result = logIn(
                     config,
                     other,
-                    OPTIONS + " -c session_preload_libraries=" + AgentSession.ofVersionIn(home.data()),
+                    OPTIONS + " -c session_preload_libraries=" + SuperuserSession.ofVersionIn(home.data()),
                     timeout,
                     _ -> {});
             if (result instanceof LoginResult.Accepted && !other.equals(database)) {

@@ -1,11 +1,9 @@
 package io.matriarch.cli.internal.inventory;
 
 import io.matriarch.cli.internal.shell.CliFailure;
+import io.matriarch.inventory.yaml.YamlReader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,8 +29,7 @@ final class InventoryFile {
                 throw CliFailure.failed(
                         "%s is too large: %d bytes, the limit is %d".formatted(file, Files.size(file), LARGEST_BYTES));
             }
-            var bytes = Files.readAllBytes(file);
-            return encodingOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return YamlReader.decode(Files.readAllBytes(file));
         } catch (NoSuchFileException missing) {
             throw CliFailure.failed("file not found: %s".formatted(file));
         } catch (AccessDeniedException denied) {
@@ -42,11 +39,5 @@ final class InventoryFile {
         } catch (IOException unreadable) {
             throw CliFailure.failed("cannot read %s: %s".formatted(file, unreadable.getMessage()));
         }
-    }
-
-    /** Windows editors begin UTF-16 with U+FEFF. Neither of its bytes occurs in UTF-8. */
-    private static Charset encodingOf(byte[] text) {
-        var first = text.length < 2 ? 0 : ((text[0] & 0xff) << 8) | (text[1] & 0xff);
-        return first == 0xfeff || first == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 }

@@ -46,7 +46,7 @@ public final class ClusterCondition {
     public static boolean isCalm(ClusterState state) {
         return state.lifecycle() == Lifecycle.MANAGED
                 && !state.isOutdated()
-                && !MajorUpgrade.isOffline(state)
+                && !state.isOfflineForUpgrade()
                 && state.siteSwitch().isEmpty()
                 && state.leader().isPresent()
                 && state.change().isEmpty()

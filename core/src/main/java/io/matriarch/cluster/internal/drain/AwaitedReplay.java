@@ -105,7 +105,7 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
     /** Under {@code --no-terminate} no reader is ended while the operation can still be aborted. */
     public Optional<DrainOrder> orderFor(InstanceId id) {
         var mayTerminate = !ofPrimary.isTerminationForbidden()
-                || MajorUpgrade.isOffline(ofPrimary.context().state());
+                || ofPrimary.context().state().isOfflineForUpgrade();
         return report(id)
                 .flatMap(AgentReport::clients)
                 .filter(_ -> mayTerminate && standbys.contains(id) && isBlocked(id))

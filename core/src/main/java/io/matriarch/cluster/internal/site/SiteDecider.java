@@ -147,7 +147,7 @@ public final class SiteDecider {
         var running = state.siteSwitch();
         if (view.record().equals(SiteRecord.of(token.generation(), SiteRole.WRITABLE))
                 || (view.record().role() == SiteRole.STANDBY
-                        && SiteSwitch.in(state, Phase.CATCHING_UP)
+                        && state.siteSwitchIn(Phase.CATCHING_UP)
                                 .flatMap(SiteSwitch::token)
                                 .equals(Optional.of(token)))) {
             return new Decision.Accepted(
@@ -191,7 +191,7 @@ public final class SiteDecider {
     }
 
     private Decision rejoin() {
-        var following = SiteSwitch.in(state, Phase.FOLLOWING);
+        var following = state.siteSwitchIn(Phase.FOLLOWING);
         if (view.record().role() == SiteRole.STANDBY) {
             return new Decision.Refused(
                     new Refusal.NothingToDo("%s is the standby site already".formatted(state.name())));

@@ -25,10 +25,10 @@ public final class SiteMessages {
         }
         var token = record.token()
                 .filter(_ -> state.siteSwitch().filter(SiteSwitch::coordinated).isPresent());
-        return SiteSwitch.in(state, Phase.DEMOTED)
+        return state.siteSwitchIn(Phase.DEMOTED)
                 .flatMap(_ -> token)
                 .<SiteRequest>map(_ -> new SiteRequest.Promote(token, SiteRequest.Force.NEVER))
-                .or(() -> SiteSwitch.in(state, Phase.WITHDRAWING)
+                .or(() -> state.siteSwitchIn(Phase.WITHDRAWING)
                         .flatMap(_ -> token)
                         .map(SiteRequest.Refuse::new));
     }
@@ -44,10 +44,10 @@ public final class SiteMessages {
         var steps = new SiteSteps(view);
         var next = switch (answer) {
             case CommandAnswer.Accepted _ ->
-                SiteSwitch.in(context.state(), Phase.WITHDRAWING)
+                context.state().siteSwitchIn(Phase.WITHDRAWING)
                         .map(running -> steps.resume(running, view.peer() + " has refused the token"));
             case CommandAnswer.Refused(var refusal) ->
-                SiteSwitch.in(context.state(), Phase.DEMOTED)
+                context.state().siteSwitchIn(Phase.DEMOTED)
                         .map(running -> steps.withdraw(running, refusal.sentence()));
         };
         return next.stream().toList();

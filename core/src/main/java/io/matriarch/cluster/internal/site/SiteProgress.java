@@ -82,7 +82,7 @@ public final class SiteProgress {
         }
         return view.superseding()
                 .map(steps::fence)
-                .orElseGet(() -> SiteSwitch.in(state, Phase.PROMOTING).flatMap(this::otherCandidate).stream()
+                .orElseGet(() -> state.siteSwitchIn(Phase.PROMOTING).flatMap(this::otherCandidate).stream()
                         .toList());
     }
 

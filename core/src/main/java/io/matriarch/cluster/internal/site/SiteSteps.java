@@ -110,7 +110,7 @@ record SiteSteps(SiteView view) {
     List<ClusterEvent> refuse(SiteToken token, String why) {
         return Stream.concat(
                         Stream.of(role(token.refusal(), "it refuses the token of generation " + token.generation())),
-                        SiteSwitch.in(view.state(), Phase.CATCHING_UP)
+                        view.state().siteSwitchIn(Phase.CATCHING_UP)
                                 .filter(running -> running.token().orElseThrow().generation() <= token.generation())
                                 .map(running -> aborted(running, why))
                                 .stream())

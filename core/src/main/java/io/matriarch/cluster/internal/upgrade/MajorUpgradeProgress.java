@@ -72,7 +72,7 @@ public final class MajorUpgradeProgress {
             return Optional.empty();
         }
         var events = new MajorUpgradeProgress(context).events(decider);
-        return events.isEmpty() && !MajorUpgrade.isOffline(state)
+        return events.isEmpty() && !state.isOfflineForUpgrade()
                 ? Optional.empty()
                 : Optional.of(new Reaction(events, new TreeSet<>()));
     }

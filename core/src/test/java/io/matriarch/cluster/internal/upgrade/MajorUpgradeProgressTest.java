@@ -431,7 +431,7 @@ final class MajorUpgradeProgressTest {
                     assertThat(agents.run().end().succeeded()).isTrue();
                 } else {
                     agents.lose(lost);
-                    assertThat(MajorUpgrade.isOffline(agents.run().scene.state()))
+                    assertThat(agents.run().scene.state().isOfflineForUpgrade())
                             .isFalse();
                     agents.bringBack();
                     agents.run();

@@ -40,14 +40,13 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
     public CompletionStage<DecisionContext> context(ClusterName cluster) {
         return gateway.view(cluster)
                 .thenApply(view ->
-                        DecisionContext.of(view.orElseThrow(() -> Journal.noSuchCluster(cluster)), clock.instant()));
+                        view.orElseThrow(() -> Journal.noSuchCluster(cluster)).context(clock.instant()));
     }
 
     /** Like {@link #context}, with the reported backups, for a command whose plan is computed here. */
     CompletionStage<DecisionContext> contextOfPlan(ClusterName cluster) {
         return gateway.view(cluster)
-                .thenApply(view -> DecisionContext.withBackups(
-                        view.orElseThrow(() -> Journal.noSuchCluster(cluster)), clock.instant()));
+                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)).contextWithBackups(clock.instant()));
     }
 
     /**
@@ -145,7 +144,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
     /** @throws Rejection if the cluster would refuse the command */
     static Plan plan(DecisionContext context, ClusterCommand command) {
         return switch (decide(context, command)) {
-            case Decision.Accepted accepted -> Planner.of(context, command, accepted.events());
+            case Decision.Accepted accepted -> Planner.of(ClusterDecider.RULES, context, command, accepted.events());
             case Decision.Refused(var refusal) -> throw Rejection.of(refusal);
         };
     }

@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.handover;
 
+import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.http.internal.inventory.ApplyPorts;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
@@ -248,7 +249,7 @@ public final class HandoverResource {
                     .map(pair ->
                             "The pair with %s ends: nothing switches or fences this cluster any more. Drop the replication slot %s wherever it remains."
                                     .formatted(pair.peer(), SitePair.SLOT));
-            var context = DecisionContext.of(view.orElseThrow(), clock.instant());
+            var context = view.orElseThrow().context(clock.instant());
             var plan = plan(context, command, dryRun);
             return examined(() -> planner.release(state, command.toPatroni())).thenCompose(notes -> {
                 var body = body(
@@ -280,10 +281,10 @@ public final class HandoverResource {
 
     /** Outside a dry run a refusal is left to the cluster, which records it. */
     private static Plan plan(DecisionContext context, ClusterCommand command, boolean dryRun) {
-        return switch (HandoverCommands.decide(context.state(), command, context.now(), context.ids())) {
+        return switch (ClusterDecider.decideUnobserved(context.state(), command, context.now(), context.ids())) {
             case Decision.Refused(var refusal) when dryRun -> throw Rejection.of(refusal);
-            case Decision.Refused _ -> Planner.of(context, command, List.of());
-            case Decision.Accepted accepted -> Planner.of(context, command, accepted.events());
+            case Decision.Refused _ -> Planner.of(ClusterDecider.RULES, context, command, List.of());
+            case Decision.Accepted accepted -> Planner.of(ClusterDecider.RULES, context, command, accepted.events());
         };
     }
 

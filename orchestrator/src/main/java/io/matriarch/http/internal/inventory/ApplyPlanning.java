@@ -166,7 +166,7 @@ final class ApplyPlanning {
                         .filter(one -> one.state().name().equals(step.cluster()))
                         .findFirst()
                         .orElseThrow();
-                var context = DecisionContext.of(view, clock.instant());
+                var context = view.context(clock.instant());
                 restart.instances()
                         .forEach(id -> DrainWarnings.beforeStopOf(context, id)
                                 .ifPresent(
@@ -336,8 +336,7 @@ final class ApplyPlanning {
                 .map(PlanStep.Restart.class::cast)
                 .forEach(restart -> restarted.put(restart.cluster(), restart.instances()));
         inventory.clusters().forEach((name, declared) -> {
-            var context = DecisionContext.withBackups(
-                    byName.getOrDefault(name, new ClusterView(ClusterState.unknown(name), 0, List.of())), now);
+            var context = byName.getOrDefault(name, new ClusterView(ClusterState.unknown(name), 0, List.of())).contextWithBackups(now);
             var command = new ClusterCommand.Apply(Optional.ofNullable(drifts.get(name))
                     .map(drift -> declared.spec().with(drift.findings()))
                     .orElse(declared.spec()));
@@ -346,10 +345,10 @@ final class ApplyPlanning {
                     switch (ClusterDecider.decide(
                             context.state(), command, context.seen(), context.now(), context.ids())) {
                         case Decision.Accepted accepted ->
-                            Planner.of(context, command, accepted.events(), restarted.getOrDefault(name, List.of()));
+                            Planner.of(ClusterDecider.RULES, context, command, accepted.events(), restarted.getOrDefault(name, List.of()));
                         case Decision.Refused(Refusal.Guarded guarded) -> throw Rejection.of(guarded);
                         case Decision.Refused(var refusal) ->
-                            Planner.of(context, command, List.of())
+                            Planner.of(ClusterDecider.RULES, context, command, List.of())
                                     .with(
                                             List.of(),
                                             List.of(),

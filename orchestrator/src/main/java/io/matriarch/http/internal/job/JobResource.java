@@ -190,8 +190,7 @@ public record JobResource(RestorePlanning planning) {
                         views.stream()
                                 .filter(view -> caller.mayAccess(view.state().name()))
                                 .flatMap(view ->
-                                        BranchBody.all(DecisionContext.of(
-                                                        view, planning.clock().instant()))
+                                        BranchBody.all(view.context(planning.clock().instant()))
                                                 .stream())
                                 .toList()));
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads whether backups are taken, their repositories and their retention. {@code UnsaidBackups} decides if the
+ * Reads whether backups are taken, their repositories and their retention. {@code DefaultBackups} decides if the
  * inventory has no backup key.
  */
 public final class BackupReader {

@@ -19,7 +19,7 @@ public final class KnownKeys {
 
     private static final TreeSet<String> ACTED_ON = new TreeSet<>(InventoryKeys.names(Scope.values()));
 
-    /** Unsupported keys of Pigsty's PGSQL module. {@code LaterKeys} checks the types of some. */
+    /** Unsupported keys of Pigsty's PGSQL module. {@code UnsupportedKeys} checks the types of some. */
     private static final TreeSet<String> LATER = new TreeSet<>(
             """
             pg_shard pg_group pg_mode pg_instances pg_rto_plan

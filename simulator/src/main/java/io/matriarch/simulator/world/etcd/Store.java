@@ -7,7 +7,7 @@ import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.EtcdTransaction.Condition;
 import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.LeaderSnapshot.Stored;
+import io.matriarch.lease.EtcdTransaction.Stored;
 import io.matriarch.lease.StandbyKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.history.Happening;

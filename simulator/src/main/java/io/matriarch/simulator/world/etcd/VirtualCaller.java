@@ -83,7 +83,7 @@ public final class VirtualCaller implements EtcdCaller {
         void fallSilent() {
             etcd.keyWatches.remove(this);
             member = Optional.empty();
-            unanswered = WatchRule.MOST_UNANSWERED;
+            unanswered = EtcdCaller.Watch.MOST_UNANSWERED;
         }
 
         @Override

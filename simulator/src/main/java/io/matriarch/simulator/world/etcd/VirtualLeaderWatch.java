@@ -1,5 +1,6 @@
 package io.matriarch.simulator.world.etcd;
 
+import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderKeys;
@@ -188,7 +189,7 @@ final class VirtualLeaderWatch implements LeaderWatch {
         }
 
         private boolean question() {
-            if (unanswered++ >= WatchRule.MOST_UNANSWERED) {
+            if (unanswered++ >= EtcdCaller.Watch.MOST_UNANSWERED) {
                 return false;
             }
             if (!silent && !etcd.isFrozen() && etcd.network.connects(from, member)) {

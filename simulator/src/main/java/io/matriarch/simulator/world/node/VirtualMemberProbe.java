@@ -1,7 +1,7 @@
 package io.matriarch.simulator.world.node;
 
 import io.matriarch.agent.AgentState;
-import io.matriarch.agent.rest.MemberProbe.Result;
+import io.matriarch.agent.rest.MemberProbeResult;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
@@ -13,29 +13,29 @@ final class VirtualMemberProbe {
     private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Host host;
-    private final Consumer<Result> done;
+    private final Consumer<MemberProbeResult> done;
     private boolean ended;
 
-    private VirtualMemberProbe(Host host, Consumer<Result> done) {
+    private VirtualMemberProbe(Host host, Consumer<MemberProbeResult> done) {
         this.host = host;
         this.done = done;
     }
 
-    static void start(Host host, NodeAddress address, Duration patience, Consumer<Result> done) {
+    static void start(Host host, NodeAddress address, Duration patience, Consumer<MemberProbeResult> done) {
         host.postgres().probe(address, patience, handshake -> {
             if (handshake == HostProbe.Result.NO_ANSWER) {
-                done.accept(new Result.NoAnswer());
+                done.accept(new MemberProbeResult.NoAnswer());
             } else {
                 host.members()
                         .apply(address)
                         .ifPresentOrElse(
-                                new VirtualMemberProbe(host, done)::ask, () -> done.accept(new Result.Unknown()));
+                                new VirtualMemberProbe(host, done)::ask, () -> done.accept(new MemberProbeResult.Unknown()));
             }
         });
     }
 
     private void ask(Node member) {
-        host.clock().after(REQUEST_TIMEOUT_NANOS, () -> end(new Result.Unknown()));
+        host.clock().after(REQUEST_TIMEOUT_NANOS, () -> end(new MemberProbeResult.Unknown()));
         host.network().send(host.place(), member.place(), () -> {
             if (member.answers()) {
                 member.process().ifPresentOrElse(agent -> agent.execute(() -> answer(member)), () -> answer(member));
@@ -48,12 +48,12 @@ final class VirtualMemberProbe {
                 .flatMap(AgentState::lastReport)
                 .flatMap(report -> report.postgres()
                         .system()
-                        .<Result>map(system -> new Result.Accepted(system, report.accepted())))
-                .orElseGet(Result.Unknown::new);
+                        .<MemberProbeResult>map(system -> new MemberProbeResult.Accepted(system, report.accepted())))
+                .orElseGet(MemberProbeResult.Unknown::new);
         host.network().send(member.place(), host.place(), () -> end(result));
     }
 
-    private void end(Result result) {
+    private void end(MemberProbeResult result) {
         if (!ended) {
             ended = true;
             done.accept(result);

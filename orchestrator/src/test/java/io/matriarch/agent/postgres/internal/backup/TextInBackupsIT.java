@@ -119,6 +119,6 @@ final class TextInBackupsIT {
                 new TreeMap<>(),
                 declared.backupSecrets(),
                 new TreeMap<>(),
-                Optional.empty());
+                Optional.empty(), Optional.empty(), Optional.empty());
     }
 }

@@ -356,7 +356,7 @@ public final class Scene {
 
     /** Whether a major upgrade chooses the primary and its synchronous standbys. */
     public boolean isOffline() {
-        return journal != null && MajorUpgrade.isOffline(journal);
+        return journal != null && journal.isOfflineForUpgrade();
     }
 
     /** Whether the event puts other data in place, whose timelines are not comparable with the earlier ones. */
