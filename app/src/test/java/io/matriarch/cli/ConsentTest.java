@@ -36,11 +36,11 @@ final class ConsentTest {
 
     ConsentTest() throws Exception {
         api.clusters.append(Scene.CLUSTER, Scene.historyOfAWellCluster().toArray(ClusterEvent[]::new));
-        api.clusters.react((_, command) -> {
+        api.clusters.reactToRequests((_, request) -> {
             var planned =
-                    PlannedDecision.of(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), command);
-            if (!command.dryRun() && planned.decision() instanceof Decision.Accepted) {
-                carriedOut.add(command.word());
+                    PlannedDecision.of(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), request);
+            if (!request.dryRun() && planned.decision() instanceof Decision.Accepted) {
+                carriedOut.add(request.command().word());
             }
             return CompletableFuture.completedStage(planned.preview(0));
         });

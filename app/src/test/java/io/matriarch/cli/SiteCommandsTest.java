@@ -248,21 +248,20 @@ final class SiteCommandsTest {
     }
 
     private void accept(ClusterEvent... events) {
-        clusters.react((name, command) -> {
+        clusters.reactToRequests((name, sent) -> {
             if (events.length == 0
-                    || ((ClusterCommand.Site) command.withoutOptions()).request() instanceof SiteRequest.Check) {
+                    || ((ClusterCommand.Site) sent.command()).request() instanceof SiteRequest.Check) {
                 return clusters.accepted(name, null);
             }
-            return command.dryRun()
+            return sent.dryRun()
                     ? CompletableFuture.completedStage(preview(name, events))
                     : clusters.accepted(name, SWITCH, events);
         });
     }
 
     private List<SiteRequest> carriedOut() {
-        return clusters.commands().stream()
-                .filter(command -> !command.dryRun())
-                .map(command -> ((ClusterCommand.Site) command.withoutOptions()).request())
+        return clusters.carriedOut().stream()
+                .map(command -> ((ClusterCommand.Site) command).request())
                 .toList();
     }
 

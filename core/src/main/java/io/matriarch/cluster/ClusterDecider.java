@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
@@ -73,9 +74,17 @@ public final class ClusterDecider {
     /** The answer to {@code command}. */
     public static Decision decide(
             ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
-        return switch (new ClusterDecider(state, seen, now, ids).admit(command)) {
+        return decide(new DecisionContext(state, seen, now, ids), CommandRequest.of(command));
+    }
+
+    /** The same with the caller's options. */
+    public static Decision decide(DecisionContext context, CommandRequest request) {
+        var state = context.state();
+        var now = context.now();
+        var decision = new ClusterDecider(state, context.seen(), now, context.ids()).admit(request.command());
+        return switch (request.options().noTerminate() ? Drain.withoutTermination(decision, now) : decision) {
             case Decision.Accepted(var operation, var events) ->
-                Guards.refusal(RULES, DecisionContext.preview(state, seen, now), command, events)
+                Guards.refusal(RULES, DecisionContext.preview(state, context.seen(), now), request, events)
                         .map(ClusterDecider::refused)
                         .orElseGet(() -> new Decision.Accepted(operation, FirstWrite.superseding(state, events, now)));
             case Decision.Refused refused -> refused;
@@ -88,9 +97,6 @@ public final class ClusterDecider {
     }
 
     private Decision admit(ClusterCommand command) {
-        if (command instanceof ClusterCommand.WithoutTermination || command instanceof ClusterCommand.WithOptions) {
-            return decide(command);
-        }
         if (isFree()) {
             if (command instanceof ClusterCommand.Adopt) {
                 return HandoverCommands.start(state, command, now, ids);
@@ -137,8 +143,6 @@ public final class ClusterDecider {
                     ClusterCommand.Unsupported _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
-                    ClusterCommand.WithoutTermination _,
-                    ClusterCommand.WithOptions _,
                     ClusterCommand.Site _,
                     ClusterCommand.Abort _ -> Optional.empty();
         };
@@ -185,8 +189,6 @@ public final class ClusterDecider {
             case ClusterCommand.StartJob c -> new JobDecider(context, c).decide();
             case ClusterCommand.Site c ->
                 new SiteDecider(context).decide(c.request());
-            case ClusterCommand.WithoutTermination c -> Drain.withoutTermination(admit(c.command()), now);
-            case ClusterCommand.WithOptions c -> admit(c.command());
             case ClusterCommand.Host c ->
                 new HostDecider(context, RULES, c.instance()).decide(c.request());
             case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);

@@ -90,7 +90,7 @@ class AwaitedReplayTest {
 
     @Test
     void noTerminateEndsNoReaderAndAbortsAfterTheWait() {
-        scene.commanded(new ClusterCommand.WithoutTermination(SWITCHOVER));
+        scene.commandedWithoutTermination(SWITCHOVER);
         afterCheckpoint();
         replay(2, Startup.RECOVERY_CONFLICT, REPORTING);
         assertThat(orders()).containsOnly("");

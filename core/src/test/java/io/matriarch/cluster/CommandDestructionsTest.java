@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.plan.PlannedDecision;
 import io.matriarch.cluster.internal.plan.Planner;
@@ -41,7 +42,7 @@ final class CommandDestructionsTest {
             DecisionContext before, ClusterCommand command, Decision decision) {
         var plan = Planner.of(ClusterDecider.RULES, before, command, ((Decision.Accepted) decision).events());
         return ((CommandAnswer.Accepted)
-                        new PlannedDecision(command, decision, Optional.of(plan), Optional.empty()).preview(0))
+                        new PlannedDecision(CommandRequest.of(command), decision, Optional.of(plan), Optional.empty()).preview(0))
                 .destroys();
     }
 

@@ -90,7 +90,7 @@ class DrainTest {
 
     @Test
     void noTerminateAbortsTheSwitchover() {
-        scene.commanded(new ClusterCommand.WithoutTermination(SWITCHOVER));
+        scene.commandedWithoutTermination(SWITCHOVER);
         afterCheckpoint(Phase.OVERDUE);
 
         assertThat(scene.recorded())
@@ -100,7 +100,7 @@ class DrainTest {
 
     @Test
     void noTerminateAbortsItAlsoWhereNobodyCanDrain() {
-        scene.commanded(new ClusterCommand.WithoutTermination(SWITCHOVER));
+        scene.commandedWithoutTermination(SWITCHOVER);
         scene.workEnded(1, operation(), Optional.empty()).react();
 
         assertThat(scene.recorded())
@@ -193,15 +193,15 @@ class DrainTest {
     @Test
     void aScheduledRestartKeepsNoTerminate() {
         var what = Maintenance.Restart.of(Scene.instance(2), false);
-        scene.commanded(new ClusterCommand.WithoutTermination(
-                new ClusterCommand.Maintain(what, Optional.of(scene.now().plusMillis(10)), false)));
+        scene.commandedWithoutTermination(
+                new ClusterCommand.Maintain(what, Optional.of(scene.now().plusMillis(10)), false));
         scene.after(Duration.ofMillis(10)).react();
         assertThat(order(2).map(DrainOrder::mayTerminate)).contains(false);
 
         reports(2, Phase.OVERDUE);
         assertThat(last()).isInstanceOf(InstanceTaskFailed.class);
 
-        scene.commanded(new ClusterCommand.WithoutTermination(RESTART));
+        scene.commandedWithoutTermination(RESTART);
         assertThat(scene.state().terminations()).contains(List.of(new Termination(operation(), false, scene.now())));
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.HandoverProgress.Next;
 import io.matriarch.cluster.HandoverProgress.Outcome;
 import io.matriarch.cluster.internal.DecisionContext;
@@ -127,7 +128,11 @@ public final class ModelCluster {
     }
 
     public Decision send(ClusterCommand command) {
-        var planned = PlannedDecision.of(new DecisionContext(state, seen, now, this::nextId), command);
+        return send(command, CommandRequest.Options.NONE);
+    }
+
+    public Decision send(ClusterCommand command, CommandRequest.Options options) {
+        var planned = PlannedDecision.of(new DecisionContext(state, seen, now, this::nextId), new CommandRequest(command, options));
         assertThat(planned.failure()).as("the plan of %s", command.word()).isEmpty();
         var decision = planned.decision();
         if (decision instanceof Decision.Accepted accepted) {

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
@@ -54,6 +55,13 @@ final class OperationWalkTest {
     private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
     private static final ClusterCommand ABORT = new ClusterCommand.Abort(Optional.empty(), false);
 
+    private static final ClusterCommand NOT_TERMINATING = new ClusterCommand.Maintain(Maintenance.Restart.of(instance(1), false));
+    private static final ClusterCommand FORCED = new ClusterCommand.Reinit(instance(3));
+
+    private static CommandRequest.Options optionsOf(ClusterCommand command) {
+        return new CommandRequest.Options(false, command.equals(FORCED), command.equals(NOT_TERMINATING), Optional.empty());
+    }
+
     private static List<ClusterCommand> commands(boolean quorum) {
         var switchover = new Maintenance.Switchover(Optional.empty(), Optional.empty());
         return List.of(
@@ -90,8 +98,8 @@ final class OperationWalkTest {
                         Scene.instance(2),
                         new HostRequest.Advance(new OperationId("drain"), HostWork.Phase.QUEUED),
                         false),
-                new ClusterCommand.WithoutTermination(new ClusterCommand.Restart(instance(1))),
-                new ClusterCommand.WithOptions(new ClusterCommand.Reinit(instance(3)), false, true, Optional.empty()),
+                NOT_TERMINATING,
+                FORCED,
                 new ClusterCommand.Site(new SiteRequest.Demote(false, false), false),
                 new ClusterCommand.StartJob(new SideJob.Drill(false, 1, List.of()), Optional.of(instance(2)), false),
                 UPGRADE,
@@ -107,7 +115,7 @@ final class OperationWalkTest {
         for (var command : commands(quorum)) {
             var cluster =
                     command instanceof ClusterCommand.Adopt ? ModelCluster.foreign() : ModelCluster.managed(quorum);
-            cluster.send(command);
+            cluster.send(command, optionsOf(command));
             collect(command.word(), cluster, moments);
         }
         var unconfirmed = Objects.requireNonNull(moments.get("major-upgrade [upgrade unconfirmed]"))
@@ -175,7 +183,7 @@ final class OperationWalkTest {
                     var cluster = moment.copy();
                     lost.chars().forEach(seq -> cluster.lose(seq - '0'));
                     // A refused command has changed nothing, so the first stands for all of them.
-                    if (cluster.send(command) instanceof Decision.Accepted || command.equals(commands.getFirst())) {
+                    if (cluster.send(command, optionsOf(command)) instanceof Decision.Accepted || command.equals(commands.getFirst())) {
                         try {
                             walk(cluster, lost.length());
                         } catch (AssertionError | RuntimeException failure) {

@@ -3,6 +3,7 @@ package io.matriarch.cluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.plan.Guards;
 import io.matriarch.cluster.internal.plan.Harm;
@@ -43,13 +44,21 @@ final class PlansTest {
     private static final ClusterCommand REMOVE_THIRD = new ClusterCommand.RemoveInstance(instance(3), false);
 
     private static PlannedDecision decide(Scene scene, ClusterCommand command) {
-        var planned = PlannedDecision.of(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), command);
+        return decide(scene, CommandRequest.of(command));
+    }
+
+    private static PlannedDecision decide(Scene scene, CommandRequest request) {
+        var planned = PlannedDecision.of(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), request);
         assertThat(planned.failure()).isEmpty();
         return planned;
     }
 
     private static Plan plan(Scene scene, ClusterCommand command) {
-        var planned = decide(scene, command);
+        return plan(scene, CommandRequest.of(command));
+    }
+
+    private static Plan plan(Scene scene, CommandRequest request) {
+        var planned = decide(scene, request);
         assertThat(planned.decision()).isInstanceOf(Decision.Accepted.class);
         return planned.plan().orElseThrow();
     }
@@ -59,13 +68,17 @@ final class PlansTest {
     }
 
     private static String refusal(Scene scene, ClusterCommand command) {
-        var refusal = ((Decision.Refused) decide(scene, command).decision()).refusal();
+        return refusal(scene, CommandRequest.of(command));
+    }
+
+    private static String refusal(Scene scene, CommandRequest request) {
+        var refusal = ((Decision.Refused) decide(scene, request).decision()).refusal();
         return refusal.code() + ": " + refusal.sentence();
     }
 
-    private static ClusterCommand agreed(ClusterCommand command, Plan shown) {
+    private static CommandRequest agreed(ClusterCommand command, Plan shown) {
         var ids = shown.harms().stream().map(harm -> harm.id(shown.cluster())).toList();
-        return new ClusterCommand.WithOptions(command, false, false, Optional.of(ids));
+        return new CommandRequest(command, new CommandRequest.Options(false, false, false, Optional.of(ids)));
     }
 
     private static ClusterCommand host(int seq, Optional<HostJob> job, boolean force) {
@@ -171,7 +184,8 @@ final class PlansTest {
                 new ClusterCommand.Reinit(instance(3)),
                 replace)) {
             assertThat(refusal(scene, command)).contains("pg-test-2 is drained", "--force");
-            assertThat(plan(scene, new ClusterCommand.WithOptions(command, false, true, Optional.empty()))
+            assertThat(refusal(scene, new CommandRequest(command, new CommandRequest.Options(false, false, true, Optional.empty())))).as("with --no-terminate").contains("--force");
+            assertThat(plan(scene, new CommandRequest(command, new CommandRequest.Options(false, true, false, Optional.empty())))
                             .steps())
                     .isNotEmpty();
         }
@@ -223,12 +237,11 @@ final class PlansTest {
 
             assertThat(Guards.refusal(ClusterDecider.RULES, 
                                     before,
-                                    new ClusterCommand.Apply(new ClusterSpec(Scene.CLUSTER, guarded, instances)),
-                                    events)
+                                    CommandRequest.of(new ClusterCommand.Apply(new ClusterSpec(Scene.CLUSTER, guarded, instances))), events)
                             .isPresent())
                     .as(kind.name())
                     .isEqualTo(kind == CatalogObject.Kind.DATABASE || kind == CatalogObject.Kind.SCHEMA);
-            assertThat(Guards.refusal(ClusterDecider.RULES, before, new ClusterCommand.Apply(Scene.declaration()), events))
+            assertThat(Guards.refusal(ClusterDecider.RULES, before, CommandRequest.of(new ClusterCommand.Apply(Scene.declaration())), events))
                     .isEmpty();
         }
     }

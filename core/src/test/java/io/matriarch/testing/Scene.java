@@ -25,6 +25,8 @@ import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.protocol.event.BootstrapCompleted;
 import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -839,7 +841,17 @@ public final class Scene {
 
     /** Carries out a command that has to be accepted. */
     public Scene commanded(ClusterCommand command) {
-        switch (decide(command)) {
+        return carriedOut(decide(command));
+    }
+
+    /** The same with {@code --no-terminate}. */
+    public Scene commandedWithoutTermination(ClusterCommand command) {
+        var request = new CommandRequest(command, new CommandRequest.Options(false, false, true, Optional.empty()));
+        return carriedOut(ClusterDecider.decide(new DecisionContext(state, seen, now, ids), request));
+    }
+
+    private Scene carriedOut(Decision decision) {
+        switch (decision) {
             case Decision.Accepted accepted -> accepted.events().forEach(this::happened);
             case Decision.Refused refused ->
                 throw new AssertionError(refused.refusal().sentence());

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.BackoffSupervisorStrategy;
 import akka.actor.typed.Behavior;
@@ -60,14 +61,14 @@ public final class ClusterActor
      * @param notAfter by the actor's clock; afterwards the command is refused, because its caller may have timed out
      */
     public record Execute(
-            ClusterCommand command,
+            CommandRequest request,
             Optional<Attribution> by,
             ActorRef<CommandAnswer> replyTo,
             Optional<Instant> notAfter)
             implements Message {
         /** Without a deadline. */
         public Execute(ClusterCommand command, Optional<Attribution> by, ActorRef<CommandAnswer> replyTo) {
-            this(command, by, replyTo, Optional.empty());
+            this(CommandRequest.of(command), by, replyTo, Optional.empty());
         }
 
         /** Without a caller. */

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -28,7 +29,7 @@ public interface ClusterGateway {
      * command does not start after that.
      */
     CompletionStage<CommandAnswer> execute(
-            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left);
+            ClusterName cluster, CommandRequest request, Attribution by, Supplier<Duration> left);
 
     /** The current view of a cluster; empty if there is none of that name. */
     CompletionStage<Optional<ClusterView>> view(ClusterName cluster);

@@ -1,5 +1,6 @@
 package io.matriarch.cluster;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.plan.PlannedDecision;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -24,11 +25,12 @@ record CommandTurn(boolean isAccepted, List<ClusterEvent> events, LongFunction<C
         return new CommandTurn(false, List.of(), _ -> new CommandAnswer.Refused(refusal));
     }
 
-    static CommandTurn of(DecisionContext context, ClusterCommand command, Logger log) {
+    static CommandTurn of(DecisionContext context, CommandRequest request, Logger log) {
+        var command = request.command();
         var state = context.state();
-        var planned = PlannedDecision.of(context, command);
+        var planned = PlannedDecision.of(context, request);
         planned.failure().ifPresent(bug -> log.error("{}: cannot plan the {}", state.name(), command.word(), bug));
-        if (command.dryRun()) {
+        if (request.dryRun()) {
             return new CommandTurn(false, List.of(), planned::preview);
         }
         return switch (planned.decision()) {

@@ -164,11 +164,11 @@ final class Reconciler {
             correctClock(clock.gap());
         }
         var decision = decisionContext(state, clock.instant());
-        var command = execute.command().withoutOptions();
+        var command = execute.request().command();
         var result = deciderKey
                 .flatMap(key -> key.refusal(state, sequence.getAsLong(), seen, command))
                 .map(CommandTurn::refusing)
-                .orElseGet(() -> CommandTurn.of(decision, execute.command(), context.getLog()));
+                .orElseGet(() -> CommandTurn.of(decision, execute.request(), context.getLog()));
         if (result.isAccepted() && command instanceof ClusterCommand.Apply(var spec)) {
             onApplied(state, spec);
         }
@@ -188,7 +188,7 @@ final class Reconciler {
     /** Answers a command whose events are in the journal. */
     void reply(ClusterActor.Execute execute, CommandAnswer answer) {
         if (answer instanceof CommandAnswer.Accepted accepted && deciderKey.isPresent()) {
-            deciderKey.get().acknowledge(execute.command().withoutOptions(), accepted, execute.replyTo()::tell);
+            deciderKey.get().acknowledge(execute.request().command(), accepted, execute.replyTo()::tell);
         } else {
             execute.replyTo().tell(answer);
         }

@@ -2,6 +2,7 @@ package io.matriarch.cluster;
 
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.node.NodeNews;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.RestReply;
@@ -37,7 +38,7 @@ final class RestRelay {
                 var _ = AskPattern.<ClusterActor.Message, CommandAnswer>ask(
                                 context.getSelf(),
                                 replyTo -> new ClusterActor.Execute(
-                                        command, by, replyTo, Optional.of(receivedAt.plus(START))),
+                                        CommandRequest.of(command), by, replyTo, Optional.of(receivedAt.plus(START))),
                                 TIMEOUT,
                                 context.getSystem().scheduler())
                         .thenAccept(answer -> answered(state, news, answer));

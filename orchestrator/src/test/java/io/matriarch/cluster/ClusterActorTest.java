@@ -17,6 +17,7 @@ import akka.persistence.testkit.WriteEvents;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
 import akka.persistence.typed.PersistenceId;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.internal.site.SiteCourier;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.Assignment;
@@ -108,12 +109,12 @@ class ClusterActorTest {
                 .orElseThrow()
                 .at();
 
-        cluster.tell(new ClusterActor.Execute(apply, Optional.empty(), answer.getRef(), Optional.of(then)));
+        cluster.tell(new ClusterActor.Execute(CommandRequest.of(apply), Optional.empty(), answer.getRef(), Optional.of(then)));
         assertThat(answer.receiveMessage()).asString().contains("waited too long");
         assertThat(journal.persistedInStorage(PERSISTENCE_ID)).isEmpty();
 
         cluster.tell(
-                new ClusterActor.Execute(apply, Optional.empty(), answer.getRef(), Optional.of(then.plusSeconds(60))));
+                new ClusterActor.Execute(CommandRequest.of(apply), Optional.empty(), answer.getRef(), Optional.of(then.plusSeconds(60))));
         assertThat(answer.receiveMessage(java.time.Duration.ofSeconds(10))).isInstanceOf(CommandAnswer.Accepted.class);
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.testing;
 
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
@@ -50,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Clusters in memory: their journals, their rows, and answers to commands as a test lays them down. */
@@ -63,11 +65,11 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
 
     private final Map<ClusterName, List<ClusterEvent>> journals = new TreeMap<>();
     private final Map<ClusterName, List<ClusterView.Row>> rows = new TreeMap<>();
-    private final List<ClusterCommand> commands = Collections.synchronizedList(new ArrayList<>());
+    private final List<CommandRequest> requests = Collections.synchronizedList(new ArrayList<>());
     private final Map<InstanceId, Catalog> catalogs = new ConcurrentHashMap<>();
     private final Map<ClusterName, LiveInputs> observedBy = new ConcurrentHashMap<>();
     private final Set<ClusterName> silent = ConcurrentHashMap.newKeySet();
-    private volatile Reaction reaction = (cluster, command) -> refused(new Refusal.NoSuchCluster(cluster));
+    private volatile BiFunction<ClusterName, CommandRequest, CompletionStage<CommandAnswer>> reaction = (cluster, _) -> refused(new Refusal.NoSuchCluster(cluster));
     private volatile Optional<ClusterState> live = Optional.empty();
     private volatile List<Shortfall> shortfalls = List.of();
     private volatile DriftReport drift = DriftReport.NONE;
@@ -83,6 +85,10 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
 
     /** From now on every command is answered so. */
     public void react(Reaction next) {
+        reactToRequests((cluster, request) -> next.to(cluster, request.command()));
+    }
+
+    public void reactToRequests(BiFunction<ClusterName, CommandRequest, CompletionStage<CommandAnswer>> next) {
         reaction = next;
     }
 
@@ -103,7 +109,12 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
 
     /** The commands that have come, in order. */
     public List<ClusterCommand> commands() {
-        return List.copyOf(commands);
+        return requests.stream().map(CommandRequest::command).toList();
+    }
+
+    /** The commands that were no dry runs. */
+    public List<ClusterCommand> carriedOut() {
+        return requests.stream().filter(request -> !request.dryRun()).map(CommandRequest::command).toList();
     }
 
     /** Appends {@code events} and accepts. */
@@ -133,8 +144,12 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
 
     @Override
     public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command) {
-        commands.add(command);
-        return reaction.to(cluster, command);
+        return execute(cluster, CommandRequest.of(command));
+    }
+
+    private CompletionStage<CommandAnswer> execute(ClusterName cluster, CommandRequest request) {
+        requests.add(request);
+        return reaction.apply(cluster, request);
     }
 
     @Override
@@ -289,8 +304,8 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
 
     @Override
     public CompletionStage<CommandAnswer> execute(
-            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
-        return execute(cluster, command);
+            ClusterName cluster, CommandRequest request, Attribution by, Supplier<Duration> left) {
+        return execute(cluster, request);
     }
 
     @Override

@@ -64,8 +64,6 @@ public enum Requested {
             case ClusterCommand.Backup _ -> BACKUP;
             case ClusterCommand.Restore _ -> RESTORE;
             case ClusterCommand.StartJob _ -> JOB;
-            case ClusterCommand.WithoutTermination wrapper -> of(wrapper.command());
-            case ClusterCommand.WithOptions wrapper -> of(wrapper.command());
             case ClusterCommand.Rotate _ -> ROTATE;
             case ClusterCommand.Host host ->
                 switch (host.request()) {

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.sharding;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
@@ -104,8 +105,8 @@ final class ChangedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<CommandAnswer> execute(
-            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
-        return live.execute(cluster, command, by, left);
+            ClusterName cluster, CommandRequest request, Attribution by, Supplier<Duration> left) {
+        return live.execute(cluster, request, by, left);
     }
 
     @Override

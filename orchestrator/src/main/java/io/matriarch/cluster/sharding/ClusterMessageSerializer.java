@@ -1,5 +1,6 @@
 package io.matriarch.cluster.sharding;
 
+import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -85,7 +86,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                         case ClusterActor.Execute m ->
                             json.createObjectNode()
                                     .put("replyTo", refs.toSerializationFormat(m.replyTo()))
-                                    .set("command", json.valueToTree(new Wrapped(m.command(), m.by(), m.notAfter())));
+                                    .set("command", json.valueToTree(new Wrapped(m.request(), m.by(), m.notAfter())));
                         case ClusterActor.GetView m ->
                             json.createObjectNode().put("replyTo", refs.toSerializationFormat(m.replyTo()));
                         case ClusterActor.FindDrift m ->
@@ -116,7 +117,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                 case EXECUTE -> {
                     var tree = json.readTree(bytes);
                     var wrapped = json.treeToValue(tree.get("command"), Wrapped.class);
-                    yield new ClusterActor.Execute(wrapped.command(), wrapped.by(), replyTo(tree), wrapped.notAfter());
+                    yield new ClusterActor.Execute(wrapped.request(), wrapped.by(), replyTo(tree), wrapped.notAfter());
                 }
                 case GET_VIEW -> new ClusterActor.GetView(replyTo(json.readTree(bytes)));
                 case FIND_DRIFT -> {
@@ -162,5 +163,5 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
     }
 
     /** A command behind its sealed type, so that Jackson writes which one it is. */
-    record Wrapped(ClusterCommand command, Optional<Attribution> by, Optional<Instant> notAfter) {}
+    record Wrapped(CommandRequest request, Optional<Attribution> by, Optional<Instant> notAfter) {}
 }

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.sharding;
 
+import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -48,7 +49,7 @@ final class EntityRequests {
     private final Set<Request<?>> openReads = ConcurrentHashMap.newKeySet();
 
     /** A command, its caller, and how long that caller still waits. */
-    record Order(ClusterCommand command, Optional<Attribution> by, Optional<Supplier<Duration>> left) {}
+    record Order(CommandRequest request, Optional<Attribution> by, Optional<Supplier<Duration>> left) {}
 
     private EntityRequests(ActorSystem<?> system, Ticker ticker) {
         this.system = system;
@@ -87,7 +88,7 @@ final class EntityRequests {
      * has the time by the actor's clock, so the command's deadline holds whatever the clocks of two orchestrators say.
      */
     CompletionStage<CommandAnswer> execute(EntityRef<ClusterActor.Message> entity, Order order) {
-        var timeout = order.command().withoutOptions() instanceof ClusterCommand.Apply && !hasOtherMembers()
+        var timeout = order.request().command() instanceof ClusterCommand.Apply && !hasOtherMembers()
                 ? APPLY_TIMEOUT
                 : TIMEOUT;
 
@@ -110,7 +111,7 @@ final class EntityRequests {
         var request = new Request<>(
                 entity,
                 CommandAnswer.class,
-                replyTo -> new ClusterActor.Execute(order.command(), order.by(), replyTo, notAfter),
+                replyTo -> new ClusterActor.Execute(order.request(), order.by(), replyTo, notAfter),
                 timeout);
         request.send();
         return request.reply;

@@ -1,5 +1,6 @@
 package io.matriarch.cluster.sharding;
 
+import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
@@ -101,17 +102,17 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command) {
-        return execute(cluster, new EntityRequests.Order(command, Optional.empty(), Optional.empty()));
+        return execute(cluster, new EntityRequests.Order(CommandRequest.of(command), Optional.empty(), Optional.empty()));
     }
 
     @Override
     public CompletionStage<CommandAnswer> execute(
-            ClusterName cluster, ClusterCommand command, Attribution by, Supplier<Duration> left) {
-        return execute(cluster, new EntityRequests.Order(command, Optional.of(by), Optional.of(left)));
+            ClusterName cluster, CommandRequest request, Attribution by, Supplier<Duration> left) {
+        return execute(cluster, new EntityRequests.Order(request, Optional.of(by), Optional.of(left)));
     }
 
     private CompletionStage<CommandAnswer> execute(ClusterName cluster, EntityRequests.Order order) {
-        var command = order.command().withoutOptions();
+        var command = order.request().command();
         if (command instanceof ClusterCommand.Apply || command instanceof ClusterCommand.Adopt) {
             return ask(cluster, order);
         }

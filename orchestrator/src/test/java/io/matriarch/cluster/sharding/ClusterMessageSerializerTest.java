@@ -6,6 +6,7 @@ import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
@@ -80,10 +81,7 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Resume(),
                 new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(
                         18, Optional.of(instance(2)), false, true, false, UpgradeConsent.NONE)),
-                new ClusterCommand.WithoutTermination(new ClusterCommand.Switchover(Optional.empty())),
                 new ClusterCommand.Rotate(),
-                new ClusterCommand.WithOptions(
-                        new ClusterCommand.RemoveCluster(false), true, true, Optional.of(List.of("stops-cluster"))),
                 new ClusterCommand.Host(
                         InstanceId.parse("pg-test-2"),
                         new HostRequest.Queue(
@@ -129,7 +127,7 @@ class ClusterMessageSerializerTest {
         var by = Optional.of(new Attribution("alice", Optional.of("10.0.0.7"), Optional.empty()));
         kit.serializationTestKit()
                 .verifySerialization(
-                        new ClusterActor.Execute(command, by, probe.getRef(), Optional.of(Instant.EPOCH)), true);
+                        new ClusterActor.Execute(new CommandRequest(command, new CommandRequest.Options(true, true, true, Optional.of(List.of("stops-cluster")))), by, probe.getRef(), Optional.of(Instant.EPOCH)), true);
     }
 
     @ParameterizedTest
@@ -149,7 +147,7 @@ class ClusterMessageSerializerTest {
         var scene = aCluster();
         var answer = PlannedDecision.of(
                         DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
-                        new ClusterCommand.RemoveCluster(true))
+                        CommandRequest.of(new ClusterCommand.RemoveCluster(true)))
                 .preview(7);
 
         assertThat(((CommandAnswer.Accepted) answer).plan()).isPresent();

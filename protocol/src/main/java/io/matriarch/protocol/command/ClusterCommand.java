@@ -46,8 +46,6 @@ public sealed interface ClusterCommand {
             case Rotate c -> "rotate";
             case Host c -> c.request() instanceof HostRequest.Promote ? "switchover" : "host";
             case Abort c -> "abort";
-            case WithoutTermination c -> c.command().word();
-            case WithOptions c -> c.command().word();
         };
     }
 
@@ -56,10 +54,6 @@ public sealed interface ClusterCommand {
         return false;
     }
 
-    /** The command without any {@link WithOptions} around it. */
-    default ClusterCommand withoutOptions() {
-        return this instanceof WithOptions options ? options.command() : this;
-    }
 
     /**
      * Apply {@code spec}: register the cluster, add instances and change settings. Instances that the spec lacks stay;
@@ -186,30 +180,8 @@ public sealed interface ClusterCommand {
     /** Change the direction between two sites. */
     record Site(SiteRequest request, boolean dryRun) implements ClusterCommand {}
 
-    /** The same as {@code command}, but its operation is aborted where it would end transactions that have outlasted the drain. */
-    record WithoutTermination(ClusterCommand command) implements ClusterCommand {
-
-        @Override
-        public boolean dryRun() {
-            return command.dryRun();
-        }
-    }
 
     /** Drain, maintain or replace the host of an instance. */
     record Host(InstanceId instance, HostRequest request, boolean dryRun) implements ClusterCommand {}
 
-    /**
-     * The same as {@code command}, with the options that every command has. It is always the outermost.
-     *
-     * @param onlyPlan the cluster answers with the plan, and records nothing
-     * @param force accepts that commits wait because their last synchronous standby is taken away
-     * @param agreed the ids of the harms that the caller was shown; if present, a plan with any other is refused
-     */
-    record WithOptions(ClusterCommand command, boolean onlyPlan, boolean force, Optional<List<String>> agreed)
-            implements ClusterCommand {
-        @Override
-        public boolean dryRun() {
-            return onlyPlan || command.dryRun();
-        }
-    }
 }

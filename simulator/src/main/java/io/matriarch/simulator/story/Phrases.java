@@ -191,8 +191,6 @@ final class Phrases {
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
                     ClusterCommand.Host _,
-                    ClusterCommand.WithoutTermination _,
-                    ClusterCommand.WithOptions _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _ -> command.word();

@@ -92,8 +92,7 @@ record PlannedCommands(World world) {
             case UNSUPPORTED -> new ClusterCommand.Unsupported("edit-config", "change the inventory instead");
             case UPGRADE -> upgrade(false, false);
             case UPGRADE_DRY_RUN ->
-                new ClusterCommand.WithOptions(
-                        new ClusterCommand.WithoutTermination(upgrade(false, true)), false, false, Optional.empty());
+                upgrade(false, true);
             case UPGRADE_NO_FALLBACK -> upgrade(true, false);
             case CONFIRM -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
             case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());

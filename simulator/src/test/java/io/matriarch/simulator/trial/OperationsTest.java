@@ -71,9 +71,6 @@ class OperationsTest {
                     trial.run(SETTINGS, plan, seed, History.Precision.MOMENTS, (_, happening) -> {
                         if (happening instanceof Happening.CommandGiven sent) {
                             given.add(sent.command().getClass());
-                            if (sent.command() instanceof ClusterCommand.WithOptions options) {
-                                given.add(options.command().getClass());
-                            }
                         } else if (happening instanceof Happening.FaultBegan began
                                 && began.fault().fault() instanceof Fault.Command(var name)) {
                             planned.add(name);

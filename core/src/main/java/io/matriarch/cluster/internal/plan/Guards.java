@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.plan;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.MemberNames;
@@ -18,12 +19,11 @@ public final class Guards {
 
     private Guards() {}
 
-    /** @param events those with which {@code command} was accepted */
-    public static Optional<Refusal> refusal(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
-        var force = command instanceof ClusterCommand.WithOptions options && options.force();
-        return safeguard(decider, before, command.withoutOptions(), events)
+    /** @param events those with which the command was accepted */
+    public static Optional<Refusal> refusal(CommandDecider decider, DecisionContext before, CommandRequest request, List<ClusterEvent> events) {
+        return safeguard(decider, before, request.command(), events)
                 .or(() ->
-                        takenAway(command.withoutOptions()).filter(_ -> !force).flatMap(id -> lastStandby(before, id)));
+                        takenAway(request.command()).filter(_ -> !request.options().force()).flatMap(id -> lastStandby(before, id)));
     }
 
     /** An {@code apply} goes by the setting that it declares, a removal by the one in force. */

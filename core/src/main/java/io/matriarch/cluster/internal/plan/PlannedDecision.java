@@ -1,5 +1,6 @@
 package io.matriarch.cluster.internal.plan;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.ClusterDecider;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.Decision;
@@ -17,25 +18,22 @@ import java.util.Optional;
  * @param failure an internal error in the planning, which must not keep an operator from a failover
  */
 public record PlannedDecision(
-        ClusterCommand command, Decision decision, Optional<Plan> plan, Optional<RuntimeException> failure) {
+        CommandRequest request, Decision decision, Optional<Plan> plan, Optional<RuntimeException> failure) {
 
-    public static PlannedDecision of(DecisionContext context, ClusterCommand command) {
-        var decision = ClusterDecider.RULES.decide(context, command);
+    public static PlannedDecision of(DecisionContext context, CommandRequest request) {
+        var decision = ClusterDecider.decide(context, request);
         if (!(decision instanceof Decision.Accepted accepted)) {
-            return new PlannedDecision(command, decision, Optional.empty(), Optional.empty());
+            return new PlannedDecision(request, decision, Optional.empty(), Optional.empty());
         }
-        var agreed = command instanceof ClusterCommand.WithOptions options
-                ? options.agreed()
-                : Optional.<List<String>>empty();
+        var agreed = request.options().agreed();
         try {
             var plan = Planner.of(ClusterDecider.RULES, context.asPreview(),
-                    command,
+request.command(),
                     accepted.events());
             var checked = agreed.flatMap(plan::beyond)
                     .<Decision>map(Decision.Refused::new)
                     .orElse(decision);
-            return new PlannedDecision(
-                    command,
+            return new PlannedDecision(request,
                     checked,
                     Optional.of(plan).filter(_ -> checked instanceof Decision.Accepted),
                     Optional.empty());
@@ -43,15 +41,14 @@ public record PlannedDecision(
             var refusal = new Refusal.Contradiction(
                     List.of(
                             "an internal error keeps the plan from being made; see the server's log. With --yes the command runs without one"));
-            var needsPlan = agreed.isPresent() || command.dryRun();
-            return new PlannedDecision(
-                    command, needsPlan ? new Decision.Refused(refusal) : decision, Optional.empty(), Optional.of(bug));
+            var needsPlan = agreed.isPresent() || request.dryRun();
+            return new PlannedDecision(request, needsPlan ? new Decision.Refused(refusal) : decision, Optional.empty(), Optional.of(bug));
         }
     }
 
     /** Adds the plan to the answer of an accepted command. */
     public CommandAnswer.Accepted addedTo(CommandAnswer.Accepted answer) {
-        return plan.map(made -> answer.planned(made, command.dryRun() || isRehearsal(command)))
+        return plan.map(made -> answer.planned(made, request.dryRun() || isRehearsal(request.command())))
                 .orElse(answer);
     }
 
@@ -63,11 +60,6 @@ public record PlannedDecision(
 
     /** It is recorded in the journal, and its answer is that of a dry run all the same. */
     private static boolean isRehearsal(ClusterCommand command) {
-        return switch (command) {
-            case ClusterCommand.WithOptions options -> isRehearsal(options.command());
-            case ClusterCommand.WithoutTermination(var inner) -> isRehearsal(inner);
-            case ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _) -> start.dryRun();
-            default -> false;
-        };
+        return command instanceof ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _) && start.dryRun();
     }
 }

@@ -103,8 +103,6 @@ public final class Planner {
     /** It has no default, so a new command does not compile without its plan. */
     private void describe(ClusterCommand command, List<ClusterEvent> events) {
         switch (command) {
-            case ClusterCommand.WithOptions c -> describe(c.command(), events);
-            case ClusterCommand.WithoutTermination c -> describe(c.command(), events);
             case ClusterCommand.Apply _ -> apply();
             case ClusterCommand.AddInstance(var spec) -> plan.step("clone %s on %s", spec.id(), spec.address());
             case ClusterCommand.RemoveInstance c -> members.remove(c.instance(), c.deleteData());

@@ -102,19 +102,15 @@ public final class CommandResource {
     public Route.Handler carryOut(Function<Call, ClusterCommand> reading, UnaryOperator<Plan> completed) {
         return call -> {
             var cluster = call.cluster();
-            var command = withOptions(call, reading.apply(call));
+            var command = reading.apply(call);
             var by = call.attribution();
             return precondition(call, cluster)
-                    .thenCompose(holds -> call.send(gateway, cluster, command))
+                    .thenCompose(holds -> call.sendDraining(gateway, cluster, command))
                     .thenApply(answer ->
                             answer(cluster, completed(answer, Plan.empty(cluster, command.word()), completed), by));
         };
     }
 
-    /** Applies {@link Parameters#NO_TERMINATE}, which {@link Call#allowing} refuses on routes that do not take it. */
-    public static ClusterCommand withOptions(Call call, ClusterCommand command) {
-        return call.flag(Parameters.NO_TERMINATE) ? new ClusterCommand.WithoutTermination(command) : command;
-    }
 
     /** @param without the plan to complete if the answer has none */
     public static CommandAnswer completed(CommandAnswer answer, Plan without, UnaryOperator<Plan> completed) {

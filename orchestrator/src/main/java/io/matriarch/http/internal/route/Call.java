@@ -1,5 +1,6 @@
 package io.matriarch.http.internal.route;
 
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.cluster.ClusterView;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpHeader;
@@ -53,10 +54,17 @@ public record Call(
 
     /** Sends the command to a cluster with the options of this call. It is not started once the call has timed out. */
     public CompletionStage<CommandAnswer> send(ClusterGateway gateway, ClusterName cluster, ClusterCommand command) {
-        var options = new ClusterCommand.WithOptions(command, isDryRun(), flag(Parameters.FORCE), agreed());
-        var isPlain =
-                !options.onlyPlan() && !options.force() && options.agreed().isEmpty();
-        return gateway.execute(cluster, isPlain ? command : options, attribution(), timeLeft);
+        return send(gateway, cluster, command, false);
+    }
+
+    /** The same for a command that may stop a server as planned, and so obeys {@link Parameters#NO_TERMINATE}. */
+    public CompletionStage<CommandAnswer> sendDraining(ClusterGateway gateway, ClusterName cluster, ClusterCommand command) {
+        return send(gateway, cluster, command, flag(Parameters.NO_TERMINATE));
+    }
+
+    private CompletionStage<CommandAnswer> send(ClusterGateway gateway, ClusterName cluster, ClusterCommand command, boolean noTerminate) {
+        var options = new CommandRequest.Options(isDryRun(), flag(Parameters.FORCE), noTerminate, agreed());
+        return gateway.execute(cluster, new CommandRequest(command, options), attribution(), timeLeft);
     }
 
     /**

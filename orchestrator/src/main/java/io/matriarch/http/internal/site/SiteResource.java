@@ -118,8 +118,7 @@ public final class SiteResource {
         var dropSlots = body.dropSlots().orElse(false);
         var dryRun = body.dryRun().orElse(false);
         var check = new ClusterCommand.Site(new SiteRequest.Check(dropSlots), dryRun);
-        var demote = CommandResource.withOptions(
-                call, new ClusterCommand.Site(new SiteRequest.Demote(true, dropSlots), dryRun));
+        var demote = new ClusterCommand.Site(new SiteRequest.Demote(true, dropSlots), dryRun);
         var by = call.attribution();
         return call.view(gateway)
                 .thenCompose(view -> peerOf(view.state(), call.caller()))
@@ -127,7 +126,7 @@ public final class SiteResource {
                         .precondition(call, call.cluster())
                         .thenCompose(_ -> call.send(gateway, call.cluster(), check))
                         .thenCompose(checked -> checked instanceof CommandAnswer.Accepted ready
-                                ? call.send(gateway, peer, demote)
+                                ? call.sendDraining(gateway, peer, demote)
                                         .thenApply(answer -> withLossesOf(ready, peer, answer))
                                 : CompletableFuture.completedStage(checked))
                         .thenApply(answer -> CommandResource.answer(peer, answer, by)));

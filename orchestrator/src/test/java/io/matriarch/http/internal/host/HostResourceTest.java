@@ -137,8 +137,7 @@ final class HostResourceTest {
     }
 
     private Stream<ClusterCommand.Host> queued() {
-        return api.clusters.commands().stream()
-                .filter(command -> !command.dryRun())
+        return api.clusters.carriedOut().stream()
                 .map(ClusterCommand.Host.class::cast);
     }
 

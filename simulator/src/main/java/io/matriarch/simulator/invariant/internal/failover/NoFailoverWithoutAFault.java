@@ -147,8 +147,6 @@ public final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
                     ClusterCommand.Host _,
-                    ClusterCommand.WithoutTermination _,
-                    ClusterCommand.WithOptions _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,
                     ClusterCommand.Resume _,
