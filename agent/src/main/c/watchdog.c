@@ -3,7 +3,7 @@
  *
  *     watchdog NAME SOCKET DATA VIGIL
  *
- * It behaves as io.matriarch.agent.deadman.Deadman does, which hosts run where this program cannot; Wire has the protocol.
+ * It behaves as io.matriarch.agent.deadman.Watchdog does, which hosts run where this program cannot; WatchdogConnection has the protocol.
  * NAME is that class's launcher, by which agents and scripts of every release recognize the process.
  *
  * The main thread touches no disk: it reads /proc, and the program is locked in memory where RLIMIT_MEMLOCK allows it.

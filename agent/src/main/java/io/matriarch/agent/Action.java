@@ -1,6 +1,6 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -13,14 +13,14 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * What the agent's process has to do, in the order given. An action with an {@code id} runs beside the loop, and its
- * result is an {@link Input} with that id. At most one {@link Serve}, one {@link Kill} and one {@link Call} are under
+ * result is an {@link Input} with that id. At most one {@link RunWork}, one {@link Kill} and one {@link Call} are under
  * way at a time.
  */
 public sealed interface Action {
@@ -42,10 +42,10 @@ public sealed interface Action {
         }
 
         /** The order for the watchdog process. */
-        public Vigil vigil() {
+        public WatchdogDeadline watchdogOrder() {
             return untilNanos
-                    .<Vigil>map(until -> new Vigil.Guard(until, freezeNanos))
-                    .orElse(new Vigil.Rest());
+                    .<WatchdogDeadline>map(until -> new WatchdogDeadline.Armed(until, freezeNanos))
+                    .orElse(new WatchdogDeadline.Disarmed());
         }
     }
 
@@ -53,23 +53,23 @@ public sealed interface Action {
     record FreezeUntil(long untilNanos) implements Action {}
 
     /** Work on the server or its data directory. */
-    record Serve(long id, ServerWork work) implements Action {}
+    record RunWork(long id, ServerWork work) implements Action {}
 
     /** Poll the server. */
-    record Observe(long id) implements Action {}
+    record Poll(long id) implements Action {}
 
     /**
      * Commit a heartbeat write on the primary.
      *
      * @param count the synchronous standbys that PostgreSQL must be configured to wait for; empty for a local commit
      */
-    record Sing(long id, Optional<Count> count) implements Action {}
+    record WriteHeartbeat(long id, Optional<SyncStandbys> count) implements Action {}
 
     /** The standbys that a commit waits for, under their names of {@code epoch}. */
-    record Count(Epoch epoch, StandbySet standbys) {}
+    record SyncStandbys(Epoch epoch, StandbySet standbys) {}
 
     /** Check the backup repository. A primary prepares it for the server first. */
-    record LookAtArchive(long id, ServerSettings settings, boolean leads) implements Action {}
+    record CheckRepository(long id, ServerSettings settings, boolean leads) implements Action {}
 
     /** Stop the backup or restore {@code running}, and delete what a restore of that operation has made. */
     record CancelJob(OperationId operation, Optional<Long> running) implements Action {}
@@ -78,35 +78,35 @@ public sealed interface Action {
     record Backup(long id, ServerSettings settings, BackupType type, boolean takesOver) implements Action {}
 
     /** Restore a backup into a directory beside the server's. */
-    record Restore(long id, ServerSettings settings, OperationId operation, Restoration restoration)
+    record Restore(long id, ServerSettings settings, OperationId operation, RestoreSpec restoration)
             implements Action {}
 
     /** Try a TCP handshake with the primary. */
-    record Probe(long id, NodeAddress address, int port, Duration patience) implements Action {}
+    record Probe(long id, NodeAddress address, int port, Duration timeout) implements Action {}
 
     /** Ask the REST port of another member for its epoch. */
-    record ProbeMember(long id, Member member, Duration patience) implements Action {}
+    record ProbeMember(long id, Member member, Duration timeout) implements Action {}
 
     /** A call to etcd. */
     record Call(long id, LeaseCall call) implements Action {}
 
     /** Write the agent state file, with fsync of the file and of its directory. */
-    record Save(long id, Pledge pledge) implements Action {}
+    record Save(long id, PersistedState persisted) implements Action {}
 
     /** Save this configuration for the next start. */
-    record KeepConfig(AgentConfig config) implements Action {}
+    record SaveConfig(AgentConfig config) implements Action {}
 
     /** Answer one channel. */
     record Send(long channel, FromAgent message) implements Action {}
 
     /** Close a channel. An orchestrator that still runs connects again. */
-    record HangUp(long channel) implements Action {}
+    record CloseChannel(long channel) implements Action {}
 
     /** Look for manual changes of roles, databases and settings, and answer on that channel. */
     record FindDrift(long channel, long question, List<CatalogObject> drops) implements Action {}
 
     /** Send the report on every channel. */
-    record Tell(AgentReport report) implements Action {}
+    record Report(AgentReport report) implements Action {}
 
     /** Publish the report in etcd, and with a lease also the primary's keys. Best effort. */
     record Publish(AgentReport report, Optional<LeaseHandle> leader) implements Action {}

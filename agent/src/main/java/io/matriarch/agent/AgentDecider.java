@@ -15,10 +15,10 @@ import java.util.Set;
  *
  * <ul>
  * <li>A1: a server that may accept writes is frozen or killed at its write deadline, whatever else is under way
- *     ({@link WriteDeadline}, {@link LeaseKeeping#fence}). It counts as stopped only when no process is left, and
+ *     ({@link WriteDeadline}, {@link LeaseRules#fence}). It counts as stopped only when no process is left, and
  *     only then is the leader key released.
- * <li>A2: nothing is done in an epoch before that epoch is on disk ({@link Turn#isPledged}).
- * <li>A3: no server is promoted or started as primary without the leader key of its epoch ({@link Turn#serve}).
+ * <li>A2: nothing is done in an epoch before that epoch is on disk ({@link StepContext#isEpochPersisted}).
+ * <li>A3: no server is promoted or started as primary without the leader key of its epoch ({@link StepContext#begin}).
  * <li>A4: the data that a clone replaced is deleted only once the replacement streams ({@link Following}).
  * </ul>
  */
@@ -35,134 +35,134 @@ public final class AgentDecider {
         return step(state, input, nowNanos, Set.of());
     }
 
-    /** The same without the side features of these names ({@link Turn#sideFeature}). */
+    /** The same without the side features of these names ({@link StepContext#sideFeature}). */
     static Step step(AgentState state, Input input, long nowNanos, Set<String> skipped) {
-        return input instanceof Input.Tick && state.quiet().isForALook(nowNanos)
-                ? Reporting.look(state, nowNanos)
+        return input instanceof Input.Tick && state.idle().isOnlyPollDue(nowNanos)
+                ? Reporting.onlyPoll(state, nowNanos)
                 : wholeStep(state, input, nowNanos, skipped);
     }
 
     /** Runs every rule, without the shortcut for a tick that only polls. */
     static Step wholeStep(AgentState state, Input input, long nowNanos, Set<String> skipped) {
-        var turn = new Turn(state, nowNanos, skipped);
-        Singing.discardPause(turn, nowNanos - state.quiet().untilNanos());
-        absorb(turn, input);
-        Singing.noteProgress(turn);
-        Acknowledgements.measureLag(turn);
-        WriteDeadline.update(turn);
-        Isolation.pursue(turn);
-        ServerNews.updateDemotionDeadline(turn);
-        LeaseKeeping.fence(turn);
-        LeaseKeeping.keep(turn);
-        RpoGuard.check(turn);
-        PrimaryProbe.pursue(turn);
-        Singing.sing(turn);
-        Failsafe.pursue(turn);
-        Reporting.save(turn);
-        if (turn.isPledged()) {
-            converge(turn);
-            if (!turn.config.keepsHandsOff()) {
-                Leading.pursueWhileConfiguring(turn);
-                turn.sideFeature("the WAL check", () -> WalIntegrity.watch(turn));
-                turn.sideFeature("the backups", () -> Archiving.pursue(turn));
+        var step = new StepContext(state, nowNanos, skipped);
+        Heartbeat.discardPause(step, nowNanos - state.idle().untilNanos());
+        absorb(step, input);
+        Heartbeat.noteProgress(step);
+        SyncStandbyRules.measureLag(step);
+        WriteDeadline.update(step);
+        Isolation.pursue(step);
+        ServerViewUpdater.updateDemotionDeadline(step);
+        LeaseRules.fence(step);
+        LeaseRules.maintain(step);
+        RpoGuard.check(step);
+        PrimaryProbe.pursue(step);
+        Heartbeat.write(step);
+        Failsafe.pursue(step);
+        Reporting.save(step);
+        if (step.isEpochPersisted()) {
+            converge(step);
+            if (!step.config.keepsHandsOff()) {
+                Leading.pursueWhileConfiguring(step);
+                step.sideFeature("the WAL check", () -> WalIntegrity.watch(step));
+                step.sideFeature("the backups", () -> BackupRules.pursue(step));
             }
-            WriteDeadline.update(turn);
+            WriteDeadline.update(step);
             // A task that has ended in this step is saved at once.
-            Reporting.save(turn);
+            Reporting.save(step);
         }
-        Reporting.observe(turn);
-        Reporting.report(turn);
-        return turn.end();
+        Reporting.poll(step);
+        Reporting.report(step);
+        return step.end();
     }
 
-    private static void absorb(Turn turn, Input input) {
+    private static void absorb(StepContext step, Input input) {
         switch (input) {
-            case Input.ChannelOpened(var channel) -> Orders.opened(turn, channel);
-            case Input.ChannelClosed(var channel) -> Orders.closed(turn, channel);
-            case Input.Received(var channel, var message) -> Orders.take(turn, channel, message);
-            case Input.PostmasterExited() -> ServerNews.exited(turn);
-            case Input.ExitExplained(var cause) -> ServerNews.explained(turn, cause);
-            case Input.LoginsFail failure -> ServerNews.loginsFail(turn, failure);
-            case Input.Observed observed -> Reporting.observed(turn, observed);
-            case Input.Sung sung -> Singing.sung(turn, sung);
-            case Input.Probed probed -> PrimaryProbe.ended(turn, probed);
-            case Input.MemberProbed probed -> Isolation.probed(turn, probed);
-            case Input.Ended ended -> ServerTasks.ended(turn, ended);
+            case Input.ChannelOpened(var channel) -> MessageHandler.opened(step, channel);
+            case Input.ChannelClosed(var channel) -> MessageHandler.closed(step, channel);
+            case Input.Received(var channel, var message) -> MessageHandler.handle(step, channel, message);
+            case Input.PostmasterExited() -> ServerViewUpdater.exited(step);
+            case Input.ExitExplained(var cause) -> ServerViewUpdater.explained(step, cause);
+            case Input.LoginsFail failure -> ServerViewUpdater.loginsFail(step, failure);
+            case Input.Polled observed -> Reporting.polled(step, observed);
+            case Input.HeartbeatEnded sung -> Heartbeat.ended(step, sung);
+            case Input.Probed probed -> PrimaryProbe.ended(step, probed);
+            case Input.MemberProbed probed -> Isolation.probed(step, probed);
+            case Input.WorkEnded ended -> ServerTasks.ended(step, ended);
             case Input.Progressed(var id, var progress) -> {
-                ServerTasks.progressed(turn, id, progress);
-                turn.sideFeature("the backup status", () -> Archiving.progressed(turn, id, progress));
+                ServerTasks.progressed(step, id, progress);
+                step.sideFeature("the backup status", () -> BackupRules.progressed(step, id, progress));
             }
-            case Input.Answered answered -> LeaseKeeping.answered(turn, answered);
-            case Input.Saved saved -> Reporting.saved(turn, saved);
-            case Input.DeadlineAcknowledged(var until) -> turn.acknowledged(until);
-            case Input.Surrounded surrounded -> Reporting.sidecarsChecked(turn, surrounded.conditions());
-            case Input.Supplied() -> ServerTasks.requestReconfigure(turn);
-            case Input.Heard(var byEtcd) -> Reporting.publishEnded(turn, byEtcd);
-            case Input.ArchiveSeen(var id, var report) ->
-                turn.sideFeature("the backup status", () -> Archiving.seen(turn, id, report));
-            case Input.IntegritySeen(var report) ->
-                turn.sideFeature("the integrity checks", () -> Archiving.seen(turn, report));
+            case Input.LeaseAnswered answered -> LeaseRules.answered(step, answered);
+            case Input.Saved saved -> Reporting.saved(step, saved);
+            case Input.DeadlineAcknowledged(var until) -> step.acknowledged(until);
+            case Input.ConditionsChanged surrounded -> Reporting.sidecarsChecked(step, surrounded.conditions());
+            case Input.SoftwareInstalled() -> ServerTasks.requestReconfigure(step);
+            case Input.PublishingChanged(var byEtcd) -> Reporting.publishEnded(step, byEtcd);
+            case Input.RepositoryChecked(var id, var report) ->
+                step.sideFeature("the backup status", () -> BackupRules.observed(step, id, report));
+            case Input.IntegrityChanged(var report) ->
+                step.sideFeature("the integrity checks", () -> BackupRules.observed(step, report));
             case Input.BackedUp(var id, var outcome) ->
-                turn.sideFeature("the backup status", () -> Archiving.ended(turn, id, outcome));
-            case Input.PeerSeen seen -> SiteLink.seen(turn, seen);
+                step.sideFeature("the backup status", () -> BackupRules.ended(step, id, outcome));
+            case Input.PeerSeen seen -> SiteLink.observed(step, seen);
             case Input.Tick() -> {}
         }
     }
 
     /** One step towards the assignment; at most one main work runs at a time. */
-    private static void converge(Turn turn) {
-        if (!turn.duty.isIdle()) {
+    private static void converge(StepContext step) {
+        if (!step.work.isIdle()) {
             return;
         }
-        turn.clearObstacle();
-        switch (turn.server.presence()) {
-            case UNSEEN -> {
-                turn.serve(new ServerWork.Adopt());
+        step.clearObstacle();
+        switch (step.server.presence()) {
+            case UNCHECKED -> {
+                step.begin(new ServerWork.Adopt());
                 return;
             }
             case UP -> {
-                if (turn.server.directory().isEmpty()) {
-                    turn.serve(new ServerWork.Inspect());
+                if (step.server.directory().isEmpty()) {
+                    step.begin(new ServerWork.Inspect());
                     return;
                 }
             }
             case DOWN -> {}
         }
-        if (turn.isFrozen()) {
-            turn.holding.refusal().ifPresent(turn::blockedBy);
+        if (step.isFrozen()) {
+            step.lease.refusal().ifPresent(step::blockedBy);
             return;
         }
-        if (turn.config.keepsHandsOff()) {
-            HandsOff.pursue(turn);
+        if (step.config.keepsHandsOff()) {
+            HandsOff.pursue(step);
             return;
         }
-        if (ServerTasks.reconfigureIfRequested(turn) || Errands.advance(turn)) {
+        if (ServerTasks.reconfigureIfRequested(step) || TaskQueue.advance(step)) {
             return;
         }
-        if (turn.pledge.assignment().isEmpty()) {
-            describe(turn);
+        if (step.persisted.assignment().isEmpty()) {
+            inspectStopped(step);
             return;
         }
-        switch (turn.pledge.assignment().get()) {
+        switch (step.persisted.assignment().get()) {
             case Assignment.Lead goal ->
                 followed(goal)
-                        .ifPresentOrElse(_ -> StandbyLeading.pursue(turn, goal), () -> Leading.pursue(turn, goal));
+                        .ifPresentOrElse(_ -> StandbyLeading.pursue(step, goal), () -> Leading.pursue(step, goal));
             case Assignment.Follow _
-            when Member.statusIn(turn.config).equals(Optional.of(MemberStatus.STOPPED)) -> rest(turn);
-            case Assignment.Follow goal -> Following.pursue(turn, goal.system(), goal.leaderReady(), upstreamOf(goal));
-            case Assignment.Detach _ -> Detaching.pursue(turn);
+            when Member.statusIn(step.config).equals(Optional.of(MemberStatus.STOPPED)) -> stayStopped(step);
+            case Assignment.Follow goal -> Following.pursue(step, goal.system(), goal.leaderReady(), upstreamOf(goal));
+            case Assignment.Detach _ -> Detaching.pursue(step);
             case Assignment.Rest _ -> {
-                turn.pledge.hold().ifPresent(_ -> turn.blockedBy("kept stopped by a major upgrade"));
-                rest(turn);
+                step.persisted.hold().ifPresent(_ -> step.blockedBy("kept stopped by a major upgrade"));
+                stayStopped(step);
             }
         }
     }
 
-    private static void rest(Turn turn) {
-        if (turn.server.isUp()) {
-            turn.serve(turn.stop());
+    private static void stayStopped(StepContext step) {
+        if (step.server.isUp()) {
+            step.begin(step.stop());
         } else {
-            describe(turn);
+            inspectStopped(step);
         }
     }
 
@@ -176,11 +176,11 @@ public final class AgentDecider {
     }
 
     /** The upstream of the current assignment. A standby site follows whichever server is the other site's primary. */
-    static Optional<Upstream> upstream(Turn turn) {
-        return turn.pledge
+    static Optional<Upstream> upstream(StepContext step) {
+        return step.persisted
                 .assignment()
                 .flatMap(goal -> goal instanceof Assignment.Lead lead
-                        ? lead.upstream().flatMap(declared -> SiteLink.upstream(turn, declared))
+                        ? lead.upstream().flatMap(declared -> SiteLink.upstream(step, declared))
                         : followed(goal));
     }
 
@@ -207,20 +207,20 @@ public final class AgentDecider {
      *
      * @return whether both are known, or a server runs
      */
-    static boolean describe(Turn turn) {
-        if (!turn.server.isDown()) {
+    static boolean inspectStopped(StepContext step) {
+        if (!step.server.isDown()) {
             return true;
         }
-        if (turn.server.endWanted() && !turn.server.endSought()) {
-            turn.serve(new ServerWork.FindEndOfWal());
+        if (step.server.needsEndOfWal() && !step.server.endOfWalSearched()) {
+            step.begin(new ServerWork.FindEndOfWal());
             return false;
         }
-        if (turn.server.directory().isEmpty()) {
-            turn.serve(new ServerWork.Inspect());
+        if (step.server.directory().isEmpty()) {
+            step.begin(new ServerWork.Inspect());
             return false;
         }
-        if (turn.server.data().isPresent() && !turn.server.endSought()) {
-            turn.serve(new ServerWork.FindEndOfWal());
+        if (step.server.data().isPresent() && !step.server.endOfWalSearched()) {
+            step.begin(new ServerWork.FindEndOfWal());
             return false;
         }
         return true;

@@ -1,8 +1,8 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.agent.sidecar.Conditions;
 import io.matriarch.json.ProtocolJson;
-import io.matriarch.lease.EtcdAddressKey;
+import io.matriarch.lease.EtcdVirtualIpKey;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.EtcdLeaderLease;
 import io.matriarch.lease.LeaderLease;
@@ -30,27 +30,27 @@ final class AgentEtcd implements EtcdFollower.Owner, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentEtcd.class);
 
-    private final Troubles troubles;
+    private final Conditions conditions;
     private final EtcdConnection initial;
     private final EtcdLeaderLease lease;
-    private final EtcdAddressKey addressKey;
+    private final EtcdVirtualIpKey addressKey;
     private final EtcdFollower follower;
     private volatile AgentConfig config;
     private Optional<EtcdConnection> stored;
     private Optional<AgentFiles> files = Optional.empty();
 
     /** Connects to nothing yet. */
-    AgentEtcd(AgentConfig config, Troubles troubles, Ticker ticker) {
+    AgentEtcd(AgentConfig config, Conditions conditions, Ticker ticker) {
         var directory = AgentFiles.directory(Path.of(config.baseDirectory()), config.instance());
         this.config = config;
-        this.troubles = troubles;
+        this.conditions = conditions;
         this.stored = read(directory.resolve(FILE));
         this.initial = stored.orElseGet(() -> declaredIn(config));
         var admission = new EtcdAdmission(initial.access());
         admission.keepAddressesIn(directory);
         this.lease = new EtcdLeaderLease(
                 initial.endpoints(), admission, config.settings().namespace(), config.instance(), ticker);
-        this.addressKey = EtcdAddressKey.of(config, initial.endpoints(), admission, ticker);
+        this.addressKey = EtcdVirtualIpKey.of(config, initial.endpoints(), admission, ticker);
         this.follower = new EtcdFollower(this, ticker);
     }
 
@@ -74,7 +74,7 @@ final class AgentEtcd implements EtcdFollower.Owner, AutoCloseable {
         return lease;
     }
 
-    EtcdAddressKey addressKey() {
+    EtcdVirtualIpKey addressKey() {
         return addressKey;
     }
 
@@ -113,7 +113,7 @@ final class AgentEtcd implements EtcdFollower.Owner, AutoCloseable {
     @Override
     public void store(EtcdConnection inUse) {
         try {
-            files.orElseThrow().keep(inUse);
+            files.orElseThrow().save(inUse);
             stored = Optional.of(inUse);
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot write %s: %s".formatted(FILE, failed.getMessage()), failed);
@@ -133,7 +133,7 @@ final class AgentEtcd implements EtcdFollower.Owner, AutoCloseable {
 
     @Override
     public void report(Optional<String> obstacle) {
-        troubles.tell(Condition.Code.ETCD, "etcd settings", obstacle);
+        conditions.set(Condition.Code.ETCD, "etcd settings", obstacle);
     }
 
     @Override

@@ -115,7 +115,7 @@ public final class AgentFiles implements AutoCloseable {
         return ProtocolJson.read(Files.readString(file), AgentConfig.class);
     }
 
-    void keep(EtcdConnection inUse) throws IOException {
+    void save(EtcdConnection inUse) throws IOException {
         write(AgentEtcd.FILE, ProtocolJson.write(inUse) + "\n");
     }
 
@@ -123,7 +123,7 @@ public final class AgentFiles implements AutoCloseable {
         Files.deleteIfExists(directory.resolve(AgentEtcd.FILE));
     }
 
-    void keep(AgentConfig config) throws IOException {
+    void save(AgentConfig config) throws IOException {
         write("config.json", ProtocolJson.write(config) + "\n");
     }
 
@@ -134,18 +134,18 @@ public final class AgentFiles implements AutoCloseable {
      * @throws IOException when it cannot be read
      * @throws IllegalArgumentException when it is invalid
      */
-    Pledge pledge() throws IOException {
+    PersistedState persistedState() throws IOException {
         var file = directory.resolve("state.json");
         ServerFiles.sync(directory);
-        return Files.exists(file) ? ProtocolJson.read(Files.readString(file), Pledge.class) : Pledge.NONE;
+        return Files.exists(file) ? ProtocolJson.read(Files.readString(file), PersistedState.class) : PersistedState.NONE;
     }
 
     /**
      * Returns once the state is on disk (A2). It works on a full disk too, because an agent that cannot save an epoch
      * can neither hand over nor follow a new primary.
      */
-    public void keep(Pledge pledge) throws IOException {
-        state.replace(ProtocolJson.write(pledge) + "\n");
+    public void save(PersistedState persistedState) throws IOException {
+        state.replace(ProtocolJson.write(persistedState) + "\n");
         ServerFiles.sync(directory);
     }
 
@@ -186,8 +186,8 @@ public final class AgentFiles implements AutoCloseable {
     }
 
     /** The path of the watchdog's socket. The watchdog outlives its agent, so every agent has to find the same path. */
-    Path deadmanSocket() throws IOException {
-        var known = deadmanSocket(directory);
+    Path watchdogSocket() throws IOException {
+        var known = watchdogSocket(directory);
         if (isShortEnough(known) && Files.isDirectory(known.resolveSibling("."))) {
             return known;
         }
@@ -197,7 +197,7 @@ public final class AgentFiles implements AutoCloseable {
     }
 
     /** Where the watchdog process of the agent in {@code directory} listens, if it runs. */
-    static Path deadmanSocket(Path directory) throws IOException {
+    static Path watchdogSocket(Path directory) throws IOException {
         var usual = directory.resolve("deadman.sock");
         var elsewhere = directory.resolve("deadman-path");
         return isShortEnough(usual) || !Files.exists(elsewhere)

@@ -4,7 +4,7 @@ import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.internal.RoutineThreads;
 import io.matriarch.agent.internal.ThrottledProgress;
 import io.matriarch.agent.internal.deadman.FenceWatch;
-import io.matriarch.agent.internal.deadman.Guardian;
+import io.matriarch.agent.internal.deadman.WatchdogClient;
 import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.internal.shell.Inbox;
 import io.matriarch.agent.internal.shell.SerialWorker;
@@ -30,7 +30,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.TcpProbe;
@@ -61,16 +61,16 @@ final class AgentLoop {
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
     private static final int ROUTINE_THREADS = 2;
     private static final long EXIT_CAUSE_MILLIS = 100;
-    private static final Duration LOOK_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
     /** A user waits for the answer. */
-    private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(4);
+    private static final Duration DRIFT_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration CONFIG_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration WATCHDOG_POLL = Duration.ofMillis(10);
 
     /** Clients get a tenth of the shutdown's timeout to finish before it begins. */
-    private static final int PART_TO_SETTLE = 10;
+    private static final int SETTLE_DIVISOR = 10;
 
     /** After a change of primary, the clients that were held get the processors for so long. */
     private static final Duration CLIENTS_FIRST = Duration.ofSeconds(1);
@@ -88,25 +88,25 @@ final class AgentLoop {
      *
      * @param settle lets clients finish what they have begun before the server stops, for a bounded time
      */
-    record Outlets(
+    record Ports(
             PostgresServer server,
             Backups backups,
             LeaseCaller lease,
             AgentFiles files,
             FenceWatch fence,
-            Guardian guardian,
-            Publisher publisher,
+            WatchdogClient watchdog,
+            EtcdPublisher publisher,
             ControlServer control,
             Consumer<Duration> settle,
             Supplier<ClientsReport> clients,
-            Consumer<AgentState> seen,
-            Consumer<OwnView> reported) {}
+            Consumer<AgentState> onState,
+            Consumer<OwnView> onReport) {}
 
     private final Inbox inputs;
     private final Failures failures;
     private final Ticker ticker;
     private final ArchiveJobs jobs = new ArchiveJobs();
-    private final Outlets outlets;
+    private final Ports ports;
     private final ServerWorker worker;
 
     private final ExecutorService routine = RoutineThreads.start("routine", ROUTINE_THREADS);
@@ -120,16 +120,16 @@ final class AgentLoop {
     private volatile boolean ended;
 
     /** @param inputs the queue that all other threads add to */
-    AgentLoop(AgentState initial, Inbox inputs, Outlets outlets, Failures failures, Ticker ticker) {
+    AgentLoop(AgentState initial, Inbox inputs, Ports ports, Failures failures, Ticker ticker) {
         this.storedConfig = initial.config();
         this.failures = failures;
         this.state = initial;
         this.inputs = inputs;
-        this.outlets = outlets;
+        this.ports = ports;
         this.ticker = ticker;
         this.clientsFirst = Deadline.in(Duration.ZERO, ticker);
-        worker = new ServerWorker(outlets.server());
-        outlets.server().onExit(this::exited);
+        worker = new ServerWorker(ports.server());
+        ports.server().onExit(this::exited);
     }
 
     /** Runs until the agent is to end. */
@@ -164,7 +164,7 @@ final class AgentLoop {
         LOG.error("internal error: the agent exits", bug);
         var waiting = new Waiting(ticker, Pause.real());
         if (state.deadlineNanos().isPresent()
-                && !waiting.until(waiting.deadline(WATCHDOG_TIMEOUT), WATCHDOG_POLL, outlets.guardian()::isGuarding)) {
+                && !waiting.until(waiting.deadline(WATCHDOG_TIMEOUT), WATCHDOG_POLL, ports.watchdog()::isGuarding)) {
             LOG.warn("no watchdog process guards the write deadline");
             failures.isolate("fencing", this::kill);
         }
@@ -180,26 +180,26 @@ final class AgentLoop {
     private long step(Input input) {
         var before = state;
         if (input instanceof Input.Received(var channel, ToAgent.ChangeCatalog order)
-                && !Orders.isSucceeded(state.channels(), channel)) {
-            failures.isolate("catalog changes", () -> outlets.server().order(order));
+                && !MessageHandler.isSucceeded(state.channels(), channel)) {
+            failures.isolate("catalog changes", () -> ports.server().order(order));
         }
         if (input instanceof Input.Received(var _, ToAgent.StopConsumers order)) {
-            outlets.server().order(order);
+            ports.server().order(order);
         }
         var step = decide(input);
         for (var action : step.actions()) {
-            if (action instanceof Action.KeepConfig(var config) && !config.equals(storedConfig)) {
+            if (action instanceof Action.SaveConfig(var config) && !config.equals(storedConfig)) {
                 storeAndRepeat(config, input);
                 return ticker.nanos();
             }
         }
         // First, so that the sidecars know of a stop before it begins.
-        outlets.seen().accept(step.next());
+        ports.onState().accept(step.next());
         state = step.next();
         notePrimary();
         step.actions().forEach(this::perform);
         inputs.done(input);
-        failures.isolate("the status log", () -> tellPeople(before, state));
+        failures.isolate("the status log", () -> logChanges(before, state));
         return step.wakeAtNanos();
     }
 
@@ -243,7 +243,7 @@ final class AgentLoop {
         storedConfig = config;
         configWriter.execute(() -> {
             try {
-                outlets.files().keep(config);
+                ports.files().save(config);
             } catch (IOException full) {
                 LOG.warn("cannot save the new agent configuration for the next start: {}", full.getMessage());
             }
@@ -263,42 +263,42 @@ final class AgentLoop {
             case Action.Kill(var id) -> {
                 LOG.warn(
                         "killing PostgreSQL because {}; the agent has {} unread inputs",
-                        AgentStory.reasonToKill(state, ticker.nanos()),
+                        LogMessages.reasonToKill(state, ticker.nanos()),
                         inputs.size());
-                essential("kill", () -> inputs.add(new Input.Ended(id, new WorkResult.Plain(kill()))));
+                essential("kill", () -> inputs.add(new Input.WorkEnded(id, new WorkResult.Plain(kill()))));
             }
             case Action.MoveDeadline move -> {
-                outlets.fence().moveDeadline(move.untilNanos());
-                outlets.guardian().tell(move.vigil());
+                ports.fence().moveDeadline(move.untilNanos());
+                ports.watchdog().update(move.watchdogOrder());
             }
-            case Action.FreezeUntil(var until) -> outlets.guardian().freezeUntil(until);
-            case Action.Serve(var id, var work) -> {
+            case Action.FreezeUntil(var until) -> ports.watchdog().freezeUntil(until);
+            case Action.RunWork(var id, var work) -> {
                 logBegin(work);
                 var delay = canWaitForClients(work) ? clientsFirst.leftOrAtLeast(Duration.ZERO) : Duration.ZERO;
                 essential("work", () -> {
                     LockSupport.parkNanos(delay.toNanos());
-                    inputs.add(new Input.Ended(id, serve(id, work)));
+                    inputs.add(new Input.WorkEnded(id, runWork(id, work)));
                 });
             }
-            case Action.Observe(var id) -> {
+            case Action.Poll(var id) -> {
                 var mayWrite = state.server().mayWrite();
-                routine.execute(failures.essential(() -> inputs.add(new Input.Observed(id, observe(mayWrite)))));
+                routine.execute(failures.essential(() -> inputs.add(new Input.Polled(id, observe(mayWrite)))));
             }
-            case Action.Sing(var id, var count) ->
+            case Action.WriteHeartbeat(var id, var count) ->
                 routine.execute(failures.essential(() -> {
                     var sent = ticker.nanos();
-                    inputs.add(new Input.Sung(id, sent, sing(count)));
+                    inputs.add(new Input.HeartbeatEnded(id, sent, writeHeartbeat(count)));
                 }));
-            case Action.Probe(var id, var address, var port, var patience) ->
-                beside(
+            case Action.Probe(var id, var address, var port, var timeout) ->
+                inBackground(
                         "probe",
                         () -> inputs.add(new Input.Probed(
                                 id,
-                                TcpProbe.of(address, List.of(port, port, port), patience)
+                                TcpProbe.of(address, List.of(port, port, port), timeout)
                                         .map(result -> new HostProbe(address, result)))));
-            case Action.ProbeMember(var id, var member, var patience) -> probe(id, member, patience);
-            case Action.LookAtArchive(var id, var settings, var leads) ->
-                beside("archive", () -> inputs.add(new Input.ArchiveSeen(id, look(settings, leads))));
+            case Action.ProbeMember(var id, var member, var timeout) -> probe(id, member, timeout);
+            case Action.CheckRepository(var id, var settings, var leads) ->
+                inBackground("archive", () -> inputs.add(new Input.RepositoryChecked(id, checkRepository(settings, leads))));
             case Action.Backup(var id, var settings, var type, var takesOver) ->
                 jobs.start(
                         "backup", id, () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type, takesOver))));
@@ -308,9 +308,9 @@ final class AgentLoop {
                         id,
                         () -> inputs.add(new Input.BackedUp(id, restore(id, settings, operation, restoration))));
             case Action.CancelJob(var operation, var job) ->
-                beside("cancel", () -> {
+                inBackground("cancel", () -> {
                     if (job.map(jobs::stop).orElse(true)) {
-                        outlets.backups().discard(operation);
+                        ports.backups().discard(operation);
                     }
                 });
             case Action.Call(var id, var call) -> {
@@ -320,22 +320,22 @@ final class AgentLoop {
                 var timings = state.config().lease();
                 leaseCalls.execute(failures.essential(() -> call(id, call, timings)));
             }
-            case Action.Save(var id, var pledge) ->
-                essential("save", () -> inputs.add(new Input.Saved(id, saved(pledge))));
+            case Action.Save(var id, var persisted) ->
+                essential("save", () -> inputs.add(new Input.Saved(id, saved(persisted))));
             // Done before this step.
-            case Action.KeepConfig _ -> {}
-            case Action.Send(var channel, var message) -> outlets.control().send(channel, withClients(message));
-            case Action.HangUp(var channel) -> {
+            case Action.SaveConfig _ -> {}
+            case Action.Send(var channel, var message) -> ports.control().send(channel, withClients(message));
+            case Action.CloseChannel(var channel) -> {
                 LOG.info("closing channel {}: another orchestrator has connected", channel);
-                outlets.control().hangUp(channel);
+                ports.control().disconnect(channel);
             }
             case Action.FindDrift(var channel, var question, var drops) -> findDrift(channel, question, drops);
-            case Action.Tell(var report) -> {
-                outlets.control().tell(withClients(new FromAgent.Reported(report)));
-                outlets.reported()
-                        .accept(new OwnView(state.config(), state.pledge().assignment(), report, state.isReplaced()));
+            case Action.Report(var report) -> {
+                ports.control().broadcast(withClients(new FromAgent.Reported(report)));
+                ports.onReport()
+                        .accept(new OwnView(state.config(), state.persisted().assignment(), report, state.isReplaced()));
             }
-            case Action.Publish(var report, var leader) -> outlets.publisher().publish(report, leader, state.config());
+            case Action.Publish(var report, var leader) -> ports.publisher().publish(report, leader, state.config());
             case Action.Exit() -> {
                 LOG.info("the agent exits on request; PostgreSQL is left as it is");
                 ended = true;
@@ -343,16 +343,16 @@ final class AgentLoop {
         }
     }
 
-    private void probe(long id, Member member, Duration patience) {
+    private void probe(long id, Member member, Duration timeout) {
         var config = state.config();
-        essential("probe", () -> inputs.add(new Input.MemberProbed(id, MemberProbe.of(config, member, patience))));
+        essential("probe", () -> inputs.add(new Input.MemberProbed(id, MemberProbe.of(config, member, timeout))));
     }
 
     private void findDrift(long channel, long question, List<CatalogObject> drops) {
         var declared = state.config().settings();
-        beside("find-drift", () -> {
+        inBackground("find-drift", () -> {
             var report = drift(drops).withoutDropsOf(declared);
-            outlets.control().send(channel, new FromAgent.DriftFound(question, report));
+            ports.control().send(channel, new FromAgent.DriftFound(question, report));
         });
     }
 
@@ -360,7 +360,7 @@ final class AgentLoop {
         try {
             return message instanceof FromAgent.Reported(var report)
                     ? new FromAgent.Reported(
-                            report.withClients(outlets.clients().get()))
+                            report.withClients(ports.clients().get()))
                     : message;
         } catch (RuntimeException bug) {
             failures.warn("the report on clients", bug);
@@ -368,27 +368,27 @@ final class AgentLoop {
         }
     }
 
-    private static void beside(String name, Runnable action) {
+    private static void inBackground(String name, Runnable action) {
         Thread.ofVirtual().name(name).start(action);
     }
 
     private void essential(String name, Runnable action) {
-        beside(name, failures.essential(action));
+        inBackground(name, failures.essential(action));
     }
 
     private Outcome kill() {
-        var outcome = outlets.server().kill();
-        LOG.warn("killing PostgreSQL: {}", AgentStory.of(outcome));
+        var outcome = ports.server().kill();
+        LOG.warn("killing PostgreSQL: {}", LogMessages.of(outcome));
         return outcome;
     }
 
-    private WorkResult serve(long id, ServerWork work) {
+    private WorkResult runWork(long id, ServerWork work) {
         WorkResult result;
         try {
             if (work instanceof ServerWork.Stop stop) {
                 failures.isolate(
                         "the sidecars",
-                        () -> outlets.settle().accept(stop.patience().dividedBy(PART_TO_SETTLE)));
+                        () -> ports.settle().accept(stop.patience().dividedBy(SETTLE_DIVISOR)));
             }
             result = worker.perform(work, progressOf(id));
             if (work instanceof ServerWork.Promote) {
@@ -412,7 +412,7 @@ final class AgentLoop {
 
     private PostgresReport observe(boolean mayWrite) {
         try {
-            return outlets.server().observe(LOOK_PATIENCE);
+            return ports.server().observe(POLL_TIMEOUT);
         } catch (RuntimeException bug) {
             if (mayWrite) {
                 // The pg_rpo guard and the synchronous set depend on a primary's polls.
@@ -425,23 +425,23 @@ final class AgentLoop {
 
     private DriftReport drift(List<CatalogObject> drops) {
         try {
-            return outlets.server().drift(DRIFT_PATIENCE, drops);
+            return ports.server().drift(DRIFT_TIMEOUT, drops);
         } catch (RuntimeException bug) {
             LOG.error("internal error while checking for configuration drift", bug);
             return DriftReport.unknown(bug.toString());
         }
     }
 
-    private Outcome sing(Optional<Action.Count> count) {
-        var server = outlets.server();
+    private Outcome writeHeartbeat(Optional<Action.SyncStandbys> count) {
+        var server = ports.server();
         return count.isPresent()
                 ? server.commit(count.get().epoch(), count.get().standbys())
                 : server.commit();
     }
 
-    private ArchiveReport look(ServerSettings settings, boolean leads) {
+    private ArchiveReport checkRepository(ServerSettings settings, boolean leads) {
         try {
-            return outlets.backups().look(settings, leads);
+            return ports.backups().inspect(settings, leads);
         } catch (RuntimeException bug) {
             LOG.error("internal error while checking the backup repository", bug);
             return new ArchiveReport(List.of(), Optional.empty(), Optional.of(bug.toString()));
@@ -452,9 +452,9 @@ final class AgentLoop {
         LOG.info("starting {} backup", type.word());
         try {
             var outcome = takesOver
-                    ? outlets.backups().takeOver(settings, progressOf(id))
-                    : outlets.backups().take(settings, type, progressOf(id));
-            LOG.info("{} backup: {}", type.word(), AgentStory.of(outcome));
+                    ? ports.backups().takeOver(settings, progressOf(id))
+                    : ports.backups().take(settings, type, progressOf(id));
+            LOG.info("{} backup: {}", type.word(), LogMessages.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {
             LOG.error("internal error during a backup", bug);
@@ -462,11 +462,11 @@ final class AgentLoop {
         }
     }
 
-    private Outcome restore(long id, ServerSettings settings, OperationId operation, Restoration restoration) {
+    private Outcome restore(long id, ServerSettings settings, OperationId operation, RestoreSpec restoration) {
         LOG.info("starting restore to {}", restoration.sentence());
         try {
-            var outcome = outlets.backups().restore(settings, operation, restoration, progressOf(id));
-            LOG.info("restore to {}: {}", restoration.sentence(), AgentStory.of(outcome));
+            var outcome = ports.backups().restore(settings, operation, restoration, progressOf(id));
+            LOG.info("restore to {}: {}", restoration.sentence(), LogMessages.of(outcome));
             return outcome;
         } catch (RuntimeException bug) {
             LOG.error("internal error during a restore", bug);
@@ -476,23 +476,23 @@ final class AgentLoop {
 
     private void call(long id, LeaseCall call, LeaseTimings timings) {
         var sent = ticker.nanos();
-        var answer = outlets.lease().call(call, timings);
+        var answer = ports.lease().call(call, timings);
         if (call instanceof LeaseCall.RecordLag) {
             // Under a bulk load this changes several times a second.
-            LOG.debug("{}", AgentStory.of(call, answer));
+            LOG.debug("{}", LogMessages.of(call, answer));
         } else if (!(call instanceof LeaseCall.Renew) || isBad(answer)) {
-            LOG.info("{}", AgentStory.of(call, answer));
+            LOG.info("{}", LogMessages.of(call, answer));
         }
-        inputs.add(new Input.Answered(id, sent, answer));
+        inputs.add(new Input.LeaseAnswered(id, sent, answer));
     }
 
     private static boolean isBad(LeaseAnswer answer) {
         return answer instanceof LeaseAnswer.Renewed(var renewal) && !(renewal instanceof Renewal.Renewed);
     }
 
-    private boolean saved(Pledge pledge) {
+    private boolean saved(PersistedState persisted) {
         try {
-            outlets.files().keep(pledge);
+            ports.files().save(persisted);
             return true;
         } catch (IOException full) {
             LOG.error("cannot write the agent state file (state.json): {}", full.getMessage());
@@ -507,7 +507,7 @@ final class AgentLoop {
                     ServerWork.CheckFit _,
                     ServerWork.FindEndOfWal _,
                     ServerWork.OnStorage _,
-                    ServerWork.DiscardReplaced _ -> LOG.debug("{}", AgentStory.of(work));
+                    ServerWork.DiscardReplaced _ -> LOG.debug("{}", LogMessages.of(work));
             case ServerWork.Reconfigure _,
                     ServerWork.Initialize _,
                     ServerWork.StartPrimary _,
@@ -523,19 +523,19 @@ final class AgentLoop {
                     ServerWork.TakeRestored _,
                     ServerWork.Converge _,
                     ServerWork.Checkpoint _,
-                    ServerWork.DeleteData _ -> LOG.info("{}", AgentStory.of(work));
+                    ServerWork.DeleteData _ -> LOG.info("{}", LogMessages.of(work));
         }
     }
 
     private static void logEnd(ServerWork work, WorkResult result) {
-        AgentStory.complaint(result)
+        LogMessages.failure(result)
                 .ifPresentOrElse(
-                        what -> LOG.warn("{}: {}", AgentStory.of(work), what),
-                        () -> LOG.debug("{}: {}", AgentStory.of(work), result));
+                        what -> LOG.warn("{}: {}", LogMessages.of(work), what),
+                        () -> LOG.debug("{}: {}", LogMessages.of(work), result));
     }
 
     /** Logs a line for each change of the agent's status. */
-    private static void tellPeople(AgentState before, AgentState after) {
+    private static void logChanges(AgentState before, AgentState after) {
         if (after.isolation().isFrozen() && !before.isolation().isFrozen()) {
             LOG.warn("freezing PostgreSQL before pg_failover_delay ends: no member, etcd or orchestrator answers");
         } else if (before.isolation().isFrozen() && !after.isolation().isFrozen()) {
@@ -544,8 +544,8 @@ final class AgentLoop {
                             ? "PostgreSQL stays frozen: its write deadline has passed"
                             : "thawing PostgreSQL");
         }
-        var line = after.lastReport().map(AgentStory::of).orElse("");
-        if (!line.equals(before.lastReport().map(AgentStory::of).orElse(""))) {
+        var line = after.lastReport().map(LogMessages::of).orElse("");
+        if (!line.equals(before.lastReport().map(LogMessages::of).orElse(""))) {
             LOG.info("{}", line);
         }
     }
@@ -554,7 +554,7 @@ final class AgentLoop {
      * The cause goes first, so that the failover can name it, but a slow disk must not delay the report of the exit.
      */
     private void exited() {
-        var cause = CompletableFuture.supplyAsync(outlets.server()::exitCause, Thread::startVirtualThread);
+        var cause = CompletableFuture.supplyAsync(ports.server()::exitCause, Thread::startVirtualThread);
         try {
             cause.get(EXIT_CAUSE_MILLIS, TimeUnit.MILLISECONDS)
                     .map(Input.ExitExplained::new)

@@ -3,12 +3,12 @@ package io.matriarch.agent;
 import com.google.common.hash.Hashing;
 import io.matriarch.agent.callback.CallbackRunner;
 import io.matriarch.agent.identity.IdentityGuard;
-import io.matriarch.agent.internal.deadman.DeadmanLink;
-import io.matriarch.agent.internal.deadman.DeadmanProcess;
+import io.matriarch.agent.internal.deadman.WatchdogLink;
+import io.matriarch.agent.internal.deadman.WatchdogProcess;
 import io.matriarch.agent.internal.shell.CrashLoop;
 import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.internal.shell.QueuedLog;
-import io.matriarch.agent.logs.LogKeeper;
+import io.matriarch.agent.logs.LogRotator;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.Backrest;
 import io.matriarch.agent.postgres.DataLocation;
@@ -21,15 +21,15 @@ import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.agent.postgres.internal.host.HeapTrimmer;
 import io.matriarch.agent.postgres.internal.server.ServerProcesses;
-import io.matriarch.agent.sidecar.AddressKeeper;
+import io.matriarch.agent.sidecar.VirtualIpKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
-import io.matriarch.agent.sidecar.SidecarKeeper;
-import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.agent.sidecar.SidecarSupervisor;
+import io.matriarch.agent.sidecar.Conditions;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.runtime.Carriers;
+import io.matriarch.runtime.CarrierThreads;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.runtime.internal.ClassPath;
@@ -75,7 +75,7 @@ public final class AgentMain {
 
     /** The entry point of the agent's own jar, with the arguments of {@code matriarch agent}. */
     public static void main(String[] arguments) {
-        Carriers.provide();
+        CarrierThreads.provide();
         var isStart = arguments.length >= 3 && arguments[0].equals("agent") && arguments[1].equals("--config");
         if (isStart && arguments.length == 3) {
             System.exit(run(Path.of(arguments[2])));
@@ -137,7 +137,7 @@ public final class AgentMain {
                 base, config.instance(), config.binDirectory().map(List::of).orElse(List.of()));
         var account = account();
         var waiting = new Waiting(ticker, Pause.real());
-        var troubles = new Troubles();
+        var conditions = new Conditions();
         var gone = new CountDownLatch(1);
         var crashes = new CrashLoop(
                 AgentFiles.directory(base, config.instance()), config.settings().rto(), InstantSource.system());
@@ -148,19 +148,19 @@ public final class AgentMain {
         }
         try (identity;
                 var _ = QueuedLog.open();
-                var failures = new Failures(troubles.of(Condition.Code.INTERNAL_ERROR));
-                var dcs = new AgentEtcd(config, troubles, ticker);
+                var failures = new Failures(conditions.of(Condition.Code.INTERNAL_ERROR));
+                var dcs = new AgentEtcd(config, conditions, ticker);
                 var files = open(config, usual, replaced, dcs.lease(), waiting);
                 var _ = Takeover.ifPlanned(config, usual, files, dcs.lease(), account, waiting)) {
-            giveTo(account, usual.directory());
+            changeOwner(account, usual.directory());
             var location = DataLocation.choose(
                     usual, config.settings().value(NamedSetting.DATA).map(Path::of), account);
-            troubles.tell(
+            conditions.set(
                     Condition.Code.ADVICE,
                     "pg_data",
                     location.problem().map(problem -> config.instance() + ": " + problem));
             dcs.start(files);
-            var status = run(config, location.home(), files, dcs, identity, troubles, failures, gone);
+            var status = run(config, location.home(), files, dcs, identity, conditions, failures, gone);
             if (status == BROKEN) {
                 crashes.recordFailure();
             }
@@ -176,7 +176,7 @@ public final class AgentMain {
             AgentFiles files,
             AgentEtcd dcs,
             IdentityGuard identity,
-            Troubles troubles,
+            Conditions conditions,
             Failures failures,
             CountDownLatch gone)
             throws IOException, InterruptedException {
@@ -188,7 +188,7 @@ public final class AgentMain {
             return CANNOT_START;
         }
         try (var extensions = ExtensionInstaller.start(
-                        home.directory(), why -> troubles.tell(Condition.Code.EXTENSIONS, "extensions", why));
+                        home.directory(), why -> conditions.set(Condition.Code.EXTENSIONS, "extensions", why));
                 var server = new LocalPostgres(
                         home,
                         ServerSettings.of(config),
@@ -197,25 +197,25 @@ public final class AgentMain {
                         ticker,
                         Pause.real(),
                         InstantSource.system());
-                var guardian = new DeadmanLink(new DeadmanProcess(files.deadmanSocket(), home.data(), agent), waiting);
-                var sidecars = new SidecarKeeper(home, account, waiting, troubles);
-                var address = new AddressKeeper(config.instance(), dcs.addressKey(), ticker, troubles);
-                var etcd = new EtcdUpkeep(dcs.lease(), dcs.addressKey()::compacts, troubles, ticker, Pause.real());
-                var callbacks = new CallbackRunner(config.instance(), home.directory(), account, troubles);
-                var poolers = new PoolerExporter(home.directory(), waiting, troubles);
-                var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), troubles);
-                var _ = LogKeeper.start(home.directory(), Optional.of(server.logCollector()), Pause.real())) {
+                var watchdog = new WatchdogLink(new WatchdogProcess(files.watchdogSocket(), home.data(), agent), waiting);
+                var sidecars = new SidecarSupervisor(home, account, waiting, conditions);
+                var address = new VirtualIpKeeper(config.instance(), dcs.addressKey(), ticker, conditions);
+                var etcd = new EtcdMaintenance(dcs.lease(), dcs.addressKey()::compacts, conditions, ticker, Pause.real());
+                var callbacks = new CallbackRunner(config.instance(), home.directory(), account, conditions);
+                var poolers = new PoolerExporter(home.directory(), waiting, conditions);
+                var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), conditions);
+                var _ = LogRotator.start(home.directory(), Optional.of(server.logCollector()), Pause.real())) {
 
             // The JDBC driver sends the default zone with every login, and PostgreSQL refuses a name that it does not
             // know.
             TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
             HeapTrimmer.start(Pause.real());
             server.finishRewind();
-            server.certify();
+            server.ensureCertificates();
             server.handsOff(config.keepsHandsOff());
             server.guardDisks();
-            server.watchDependencies(troubles.of(Condition.Code.DEPENDENCY_BROKEN));
-            server.watchReplication(troubles::report);
+            server.watchDependencies(conditions.of(Condition.Code.DEPENDENCY_BROKEN));
+            server.watchReplication(conditions::report);
             var backups = new Backrest(home, account, ticker);
             var process = new AgentProcess(
                     config,
@@ -224,9 +224,9 @@ public final class AgentMain {
                     backups,
                     dcs.lease(),
                     dcs::configure,
-                    guardian,
+                    watchdog,
                     identity,
-                    new Around(
+                    new SideFeatures(
                             sidecars,
                             address,
                             poolers,
@@ -234,9 +234,9 @@ public final class AgentMain {
                             extensions,
                             etcd,
                             new Callbacks(callbacks::call),
-                            troubles),
+                            conditions),
                     home.data().resolve("pg_wal"),
-                    build(),
+                    buildId(),
                     ticker,
                     InstantSource.system());
             var signalled = new AtomicBoolean();
@@ -281,7 +281,7 @@ public final class AgentMain {
             throws IOException, InterruptedException {
         var etcd = dcs.lease().caller();
         if (etcd.isPresent()
-                && files.pledge().assignment().isPresent()
+                && files.persistedState().assignment().isPresent()
                 && new ServerProcesses(home.data(), new Waiting(Ticker.system(), Pause.real()))
                         .postmaster()
                         .isEmpty()) {
@@ -327,7 +327,7 @@ public final class AgentMain {
     }
 
     /** PostgreSQL's programs work in the instance's directory, which this process has created. */
-    private static void giveTo(OsAccount account, Path directory) throws IOException {
+    private static void changeOwner(OsAccount account, Path directory) throws IOException {
         if (!account.prefix().isEmpty()) {
             var owner =
                     directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(account.name());
@@ -338,7 +338,7 @@ public final class AgentMain {
     /**
      * The first digits of the SHA-256 of the running jar, as the orchestrator computes them; "classes" without a jar.
      */
-    private static String build() throws IOException {
+    private static String buildId() throws IOException {
         var jar = ClassPath.entryOf(AgentMain.class);
         if (!Files.isRegularFile(jar)) {
             return "classes";

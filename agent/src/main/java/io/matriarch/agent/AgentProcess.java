@@ -2,7 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.agent.identity.IdentityGuard;
 import io.matriarch.agent.internal.deadman.FenceWatch;
-import io.matriarch.agent.internal.deadman.Guardian;
+import io.matriarch.agent.internal.deadman.WatchdogClient;
 import io.matriarch.agent.internal.shell.Failures;
 import io.matriarch.agent.internal.shell.Inbox;
 import io.matriarch.agent.internal.shell.SerialWorker;
@@ -66,17 +66,17 @@ final class AgentProcess {
     private final Backups backups;
     private final LeaderLease lease;
     private final Consumer<AgentConfig> etcdSettings;
-    private final Guardian guardian;
+    private final WatchdogClient watchdog;
     private final IdentityGuard identity;
-    private final Around around;
+    private final SideFeatures sideFeatures;
     private final Path walDirectory;
     private final String build;
     private final Ticker ticker;
     private final InstantSource clock;
     /** When this instance last accepted writes as primary, unless another has replaced it. Used only by the loop. */
-    private Optional<Long> led = Optional.empty();
+    private Optional<Long> lastPrimaryNanos = Optional.empty();
 
-    private final LastAnswer lastAnswer = new LastAnswer();
+    private final LastHealthCheck lastAnswer = new LastHealthCheck();
     private final CountDownLatch resumed = new CountDownLatch(1);
     private final Https https;
     private final OrchestratorCalls calls;
@@ -93,9 +93,9 @@ final class AgentProcess {
             Backups backups,
             LeaderLease lease,
             Consumer<AgentConfig> etcdSettings,
-            Guardian guardian,
+            WatchdogClient watchdog,
             IdentityGuard identity,
-            Around around,
+            SideFeatures sideFeatures,
             Path walDirectory,
             String build,
             Ticker ticker,
@@ -106,9 +106,9 @@ final class AgentProcess {
         this.backups = backups;
         this.lease = lease;
         this.etcdSettings = etcdSettings;
-        this.guardian = guardian;
+        this.watchdog = watchdog;
         this.identity = identity;
-        this.around = around;
+        this.sideFeatures = sideFeatures;
         this.walDirectory = walDirectory;
         this.build = build;
         this.ticker = ticker;
@@ -126,14 +126,14 @@ final class AgentProcess {
     AgentLoop.End run(Failures failures, Consumer<Runnable> running) throws IOException, InterruptedException {
         var inputs = new Inbox();
         var snapshot = new AtomicReference<Optional<Snapshot>>(Optional.empty());
-        var pledge = files.pledge();
+        var persisted = files.persistedState();
         var socket = files.socket();
-        var vigil = guardian.begin(until -> inputs.add(new Input.DeadlineAcknowledged(until)));
+        var watchdogDeadline = watchdog.begin(until -> inputs.add(new Input.DeadlineAcknowledged(until)));
         var decider =
                 lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::order, failures));
         var orchestrators = new CompletableFuture<ControlServer>();
         var upgrades = new UpgradeWorker(
-                server.upgrade(), message -> orchestrators.join().tell(message));
+                server.upgrade(), message -> orchestrators.join().broadcast(message));
         var integrity = backups.integrity()
                 .map(work -> new IntegrityLink(
                         work, config, (channel, message) -> orchestrators.join().send(channel, message)));
@@ -145,18 +145,18 @@ final class AgentProcess {
                 var sidecars = new SerialWorker("sidecars", SIDECAR_BACKLOG);
                 var fence = new FenceWatch(server, ticker, () -> inputs.add(new Input.Tick()));
                 var certificates = watchCertificates(snapshot::get);
-                var logins = new LoginWatch(home(), ticker, around, inputs::add);
-                var primaryPort = new PrimaryPortWatch(around.troubles(), Pause.real());
+                var logins = new LoginWatch(home(), ticker, sideFeatures, inputs::add);
+                var primaryPort = new PrimaryPortWatch(sideFeatures.conditions(), Pause.real());
                 var site = new SiteProbe(
                         home(),
                         config,
                         ticker,
                         (host, peer, problem) -> inputs.add(new Input.PeerSeen(host, peer, problem)));
-                var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::troubled);
+                var port = RestPort.open(() -> rest(snapshot::get, certificates), Pause.real(), this::reportRestPort);
                 var control = ControlServer.start(socket, welcome(), input -> {
                     failures.isolate("the REST port", () -> configureAhead(input, port));
-                    calls.hear(input);
-                    failures.isolate("the integrity checks", () -> integrity.ifPresent(link -> link.hear(input)));
+                    calls.receive(input);
+                    failures.isolate("the integrity checks", () -> integrity.ifPresent(link -> link.receive(input)));
                     if (input instanceof Input.Received(var _, ToAgent.Upgrade(var message))) {
                         upgrades.receive(message);
                     } else if (input instanceof Input.Received(var _, ToAgent.Drain(var order))) {
@@ -169,44 +169,44 @@ final class AgentProcess {
                                         new FromAgent.Reconnected(
                                                 question,
                                                 new Reconnection(
-                                                        around.sidecars().reconnect()))));
+                                                        sideFeatures.sidecars().reconnect()))));
                     } else {
                         inputs.order(input);
                     }
                 })) {
             orchestrators.complete(control);
             calls.sendThrough(control::sendToNewest);
-            var publisher = new Publisher(
+            var publisher = new EtcdPublisher(
                     lease,
                     walDirectory,
                     threads,
                     clock,
                     byEtcd -> {
                         identity.contactChanged();
-                        inputs.add(new Input.Heard(byEtcd));
+                        inputs.add(new Input.PublishingChanged(byEtcd));
                     },
                     calls);
-            var outlets = new AgentLoop.Outlets(
+            var outlets = new AgentLoop.Ports(
                     server,
                     backups,
                     new LeaseCaller(lease),
                     files,
                     fence,
-                    guardian,
+                    watchdog,
                     publisher,
                     control,
                     timeout -> settle(sidecars, timeout),
                     () -> drains.report(server.longTransactions())
-                            .routedTo(around.sidecars().serviceTargets())
-                            .with(around.sidecars().connected()),
+                            .routedTo(sideFeatures.sidecars().serviceTargets())
+                            .with(sideFeatures.sidecars().connected()),
                     state -> {
-                        led = new Availability(state).lastLed(led, ticker.nanos());
+                        lastPrimaryNanos = new Availability(state).lastPrimaryNanos(lastPrimaryNanos, ticker.nanos());
                         server.handsOff(state.config().keepsHandsOff());
-                        state.pledge().assignment().ifPresent(server::assigned);
-                        snapshot.set(seen(state, publisher));
+                        state.persisted().assignment().ifPresent(server::assigned);
+                        snapshot.set(snapshotOf(state, publisher));
                         site.consider(state.config(), new SiteClients(state).awaitsPrimary());
                         failures.isolate("the REST port", port::snapshotChanged);
-                        considerAround(state, sidecars, drains, failures);
+                        considerSideFeatures(state, sidecars, drains, failures);
                         failures.isolate("the major upgrade", () -> upgrades.consider(state));
                         failures.isolate("the login probe", () -> logins.consider(state));
                         failures.isolate("the check of the primary's port", () -> primaryPort.consider(state));
@@ -216,13 +216,13 @@ final class AgentProcess {
                     own -> decider.ifPresent(thread -> thread.reported(own)));
             var seed = clock.instant().toEpochMilli() ^ config.instance().hashCode();
             var loop = new AgentLoop(
-                    AgentState.initial(config, pledge, vigil, seed, ticker.nanos()), inputs, outlets, failures, ticker);
-            around.begin(inputs::add);
+                    AgentState.initial(config, persisted, watchdogDeadline, seed, ticker.nanos()), inputs, outlets, failures, ticker);
+            sideFeatures.begin(inputs::add);
             files.announce(socket);
             running.accept(loop::end);
             identity.watch(lease.caller(), loop::end);
             LOG.info("agent of {} is listening on {}", config.instance(), socket);
-            sidecars.execute(this::awaitLeaseAndRehearse);
+            sidecars.execute(this::awaitLeaseAndWarmUp);
             shutdown.start();
             return loop.run();
         } finally {
@@ -233,9 +233,9 @@ final class AgentProcess {
         }
     }
 
-    private void considerAround(AgentState state, SerialWorker sidecars, DrainWorker drains, Failures failures) {
+    private void considerSideFeatures(AgentState state, SerialWorker sidecars, DrainWorker drains, Failures failures) {
         var now = ticker.nanos();
-        if (state.pledge().lease().isEmpty()
+        if (state.persisted().lease().isEmpty()
                 || state.leader().isPresent()
                 || state.server().isDown()) {
             resumed.countDown();
@@ -244,12 +244,12 @@ final class AgentProcess {
         failures.isolate("the etcd settings", () -> etcdSettings.accept(state.config()));
         identity.consider(
                 state.config(), state.channels().stream().anyMatch(channel -> channel != Input.DECIDER_CHANNEL));
-        around.consider(state, now, failures);
+        sideFeatures.consider(state, now, failures);
         sidecars.execute(() -> {
-            var serverStops = state.duty().isStopping() || state.server().isDown();
-            failures.isolate("the sidecars", () -> around.considerSidecars(state, now));
+            var serverStops = state.work().isStopping() || state.server().isDown();
+            failures.isolate("the sidecars", () -> sideFeatures.considerSidecars(state, now));
             failures.isolate("the drain of clients", () -> drains.consider(state.config(), serverStops));
-            failures.isolate("the PgBouncer exporter", () -> around.poolers().consider(state.config()));
+            failures.isolate("the PgBouncer exporter", () -> sideFeatures.poolers().consider(state.config()));
         });
     }
 
@@ -257,7 +257,7 @@ final class AgentProcess {
     private void settle(SerialWorker sidecars, Duration timeout) {
         var deadline = Deadline.in(timeout, ticker);
         if (sidecars.flush(timeout)) {
-            around.sidecars().settle(deadline.left());
+            sideFeatures.sidecars().settle(deadline.left());
         }
     }
 
@@ -265,7 +265,7 @@ final class AgentProcess {
         return new DrainWorker(
                 home(),
                 config,
-                new DrainWorker.Poolers(around.sidecars()::holdClients, around.sidecars()::pooledTransactions),
+                new DrainWorker.Poolers(sideFeatures.sidecars()::holdClients, sideFeatures.sidecars()::pooledTransactions),
                 new Waiting(ticker, Pause.real()),
                 () -> inputs.accept(new Input.Received(Input.DECIDER_CHANNEL, new ToAgent.RequestReport())));
     }
@@ -282,15 +282,15 @@ final class AgentProcess {
     }
 
     private RestServer rest(Supplier<Optional<Snapshot>> snapshot, CertificateWatch certificates) throws IOException {
-        var inquiry = new Inquiries(
+        var lookups = new LiveLookups(
                 lease,
                 walDirectory.resolveSibling("postmaster.pid"),
                 clock,
                 certificates::served,
-                new SyncKeyCache(lease::shown, ticker));
-        return RestServer.start(RestServer.addressOf(config), https, snapshot, inquiry, ticker)
-                .accepting(new WriteApi(snapshot, inquiry, calls, ticker, Pause.real()))
-                .confirming(around.sidecars()::takesClientsIn);
+                new SyncKeyCache(lease::readPublished, ticker));
+        return RestServer.start(RestServer.addressOf(config), https, snapshot, lookups, ticker)
+                .accepting(new WriteApi(snapshot, lookups, calls, ticker, Pause.real()))
+                .confirming(sideFeatures.sidecars()::takesClientsIn);
     }
 
     /** Before the agent sees that configuration: once it has confirmed it, the other members check this port over HTTPS. */
@@ -307,40 +307,40 @@ final class AgentProcess {
     private CertificateWatch watchCertificates(Supplier<Optional<Snapshot>> snapshot) {
         return new CertificateWatch(
                 () -> snapshot.get()
-                        .filter(seen -> seen.report().postgres().state() == ServerState.RUNNING)
+                        .filter(snapshotOf -> snapshotOf.report().postgres().state() == ServerState.RUNNING)
                         .map(Snapshot::config),
                 ticker,
                 clock,
                 Pause.real(),
-                why -> around.troubles().tell(Condition.Code.CERTIFICATE, "certificate", why));
+                why -> sideFeatures.conditions().set(Condition.Code.CERTIFICATE, "certificate", why));
     }
 
-    private void troubled(Optional<String> why) {
+    private void reportRestPort(Optional<String> why) {
         var port = config.settings().restPort();
-        around.troubles()
-                .tell(
+        sideFeatures.conditions()
+                .set(
                         Condition.Code.REST_PORT,
                         "REST port",
                         why.map(reason -> "cannot bind the REST port %d: %s".formatted(port, reason)));
     }
 
     /** The warm-up has the lowest priority, so that it delays no real work. */
-    private void awaitLeaseAndRehearse() {
+    private void awaitLeaseAndWarmUp() {
         try {
             var _ = resumed.await(LEASE_FIRST.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             return;
         }
-        var rehearsal = Thread.ofPlatform()
+        var warmup = Thread.ofPlatform()
                 .name("rehearsal")
                 .daemon()
                 .priority(Thread.MIN_PRIORITY)
                 .unstarted(() -> {
-                    Rehearsal.of(config, true);
-                    Rehearsal.of(config, false);
+                    AgentWarmup.run(config, true);
+                    AgentWarmup.run(config, false);
                 });
-        rehearsal.start();
+        warmup.start();
     }
 
     private FromAgent.Welcome welcome() {
@@ -351,16 +351,16 @@ final class AgentProcess {
                 ProcessHandle.current().pid());
     }
 
-    private Optional<Snapshot> seen(AgentState state, Publisher publisher) {
+    private Optional<Snapshot> snapshotOf(AgentState state, EtcdPublisher publisher) {
         return state.lastReport()
                 .map(report -> new Snapshot(
                         lastAnswer.bridge(
                                 report, Timings.of(state.config().settings()).stall(), ticker.nanos()),
                         state.config(),
-                        state.authorityUntilNanos(),
+                        state.writeDeadlineNanos(),
                         state.isWithoutLeaseAt(ticker.nanos()),
                         new Availability(state).serverAwayAt(ticker.nanos()).orElse(false),
-                        led,
+                        lastPrimaryNanos,
                         state.leader(),
                         ticker.nanos(),
                         publisher.history(),

@@ -1,6 +1,6 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.internal.deadman.DeadmanLink;
+import io.matriarch.agent.internal.deadman.WatchdogLink;
 import io.matriarch.agent.postgres.DriverWarmup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -42,12 +42,12 @@ final class AgentReplacement {
     /** Loads the code that checks the server and renews a lease, and connects to etcd. Changes nothing on the host or in etcd. */
     static void prepare(AgentConfig config, Home home, LeaderLease lease, Waiting waiting) {
         DriverWarmup.run(home, ServerSettings.of(config), waiting.ticker());
-        Rehearsal.of(config, true);
-        Rehearsal.of(config, false);
+        AgentWarmup.run(config, true);
+        AgentWarmup.run(config, false);
         var answered = waiting.until(
                 waiting.deadline(ETCD_TIMEOUT),
                 ETCD_RETRY,
-                () -> lease.shown(List.of("leader"), ETCD_CALL).isPresent());
+                () -> lease.readPublished(List.of("leader"), ETCD_CALL).isPresent());
         if (!answered) {
             LOG.warn("etcd has not answered for {} s; replacing the agent all the same", ETCD_TIMEOUT.toSeconds());
             return;
@@ -69,10 +69,10 @@ final class AgentReplacement {
         if (!AgentFiles.isHeldBy(directory, old.pid())) {
             return;
         }
-        var watchdog = AgentFiles.deadmanSocket(directory);
+        var watchdog = AgentFiles.watchdogSocket(directory);
         var rest = RestHandover.prepare(
                 config,
-                () -> DeadmanLink.deadlineAt(
+                () -> WatchdogLink.deadlineAt(
                         watchdog,
                         waiting.ticker().nanos() + config.lease().ttl().toNanos()),
                 waiting.ticker());

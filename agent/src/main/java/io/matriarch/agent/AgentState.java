@@ -1,6 +1,6 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.Withers;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -13,7 +13,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,62 +21,62 @@ import java.util.Optional;
 /**
  * Everything that {@link AgentDecider} remembers from one input to the next. Times are monotonic nanoseconds.
  *
- * @param pledge what belongs in the agent state file
+ * @param persisted what belongs in the agent state file
  * @param saved what that file is known to hold
  * @param channels the connected orchestrators
- * @param holding the lease on the leader key
- * @param acknowledging the synchronous standby set, in quorum mode
- * @param canary the heartbeat writes
+ * @param lease the lease on the leader key
+ * @param sync the synchronous standby set, in quorum mode
+ * @param heartbeat the heartbeat writes
  * @param lag in async mode, how far a primary is ahead of its standbys
  * @param probe whether the host of a silent primary answers
  * @param isolation whether a primary reaches any other host, and its early freeze
- * @param accord the failsafe requests and acknowledgements
+ * @param failsafe the failsafe requests and acknowledgements
  * @param server what is known of PostgreSQL
- * @param duty the work under way on PostgreSQL
- * @param repair the progress of a rejoin, and the backoff after failures
- * @param errands the requested tasks that have not ended, oldest first
+ * @param work the work under way on PostgreSQL
+ * @param rejoin the progress of a rejoin, and the backoff after failures
+ * @param tasks the requested tasks that have not ended, oldest first
  * @param archive backups and the WAL archive
- * @param watch the timers for polling, saving and reporting
+ * @param reporting the timers for polling, saving and reporting
  * @param obstacle why the assignment is not reached yet
  * @param conditions the health conditions of the sidecars and other side features
  * @param deadlineNanos the write deadline of the last {@link Action.MoveDeadline}
  * @param guardedNanos the deadline that the watchdog has acknowledged; for a server that was found running, at first
  *     the one that it was sent
- * @param quiet the time after the last step in which only a poll is due
+ * @param idle the time after the last step in which only a poll is due
  * @param lastId the last id that was given to an action
  * @param seed for the next random number
  */
 @Withers
 public record AgentState(
         AgentConfig config,
-        Pledge pledge,
-        Pledge saved,
+        PersistedState persisted,
+        PersistedState saved,
         List<Long> channels,
-        Holding holding,
-        Acknowledging acknowledging,
-        Canary canary,
+        LeaseState lease,
+        SyncStandbyState sync,
+        HeartbeatState heartbeat,
         ReplicationLag lag,
         PrimaryProbe probe,
         Isolation isolation,
-        Accord accord,
+        FailsafeState failsafe,
         ServerView server,
-        Duty duty,
-        Repair repair,
-        List<Errand> errands,
-        Archive archive,
-        Watch watch,
+        RunningWork work,
+        RejoinState rejoin,
+        List<RequestedTask> tasks,
+        BackupState archive,
+        ReportingState reporting,
         Optional<String> obstacle,
         List<Condition> conditions,
         Optional<Long> deadlineNanos,
         Optional<Long> guardedNanos,
-        Quiet quiet,
+        IdlePeriod idle,
         long lastId,
         long seed)
         implements AgentStateBuilder.With {
 
     public AgentState {
         channels = List.copyOf(channels);
-        errands = List.copyOf(errands);
+        tasks = List.copyOf(tasks);
         conditions = List.copyOf(conditions);
     }
 
@@ -84,60 +84,60 @@ public record AgentState(
      * The state of an agent that has just started.
      *
      * @param onDisk the content of the agent state file
-     * @param vigil the previous agent's last order to the watchdog
+     * @param watchdogDeadline the previous agent's last order to the watchdog
      * @param seed any number that differs between agents
      */
-    public static AgentState initial(AgentConfig config, Pledge onDisk, Vigil vigil, long seed, long nowNanos) {
+    public static AgentState initial(AgentConfig config, PersistedState onDisk, WatchdogDeadline watchdogDeadline, long seed, long nowNanos) {
         return new AgentState(
                 config,
                 onDisk,
                 onDisk,
                 List.of(),
-                Holding.found(onDisk, vigil, nowNanos),
-                Acknowledging.UNKNOWN,
-                Canary.silent(nowNanos),
+                LeaseState.atStart(onDisk, watchdogDeadline, nowNanos),
+                SyncStandbyState.UNKNOWN,
+                HeartbeatState.silent(nowNanos),
                 ReplicationLag.unknown(nowNanos),
                 PrimaryProbe.none(nowNanos),
                 Isolation.none(nowNanos),
-                Accord.found(onDisk, nowNanos),
-                ServerView.unseen(nowNanos).withDeadline(WriteDeadline.found(onDisk, vigil, nowNanos)),
-                Duty.none(nowNanos),
-                Repair.none(nowNanos),
+                FailsafeState.atStart(onDisk, nowNanos),
+                ServerView.unchecked(nowNanos).withDeadline(WriteDeadline.atStart(onDisk, watchdogDeadline, nowNanos)),
+                RunningWork.none(nowNanos),
+                RejoinState.none(nowNanos),
                 List.of(),
-                Archive.unseen(nowNanos),
-                Watch.fresh(nowNanos),
+                BackupState.unchecked(nowNanos),
+                ReportingState.fresh(nowNanos),
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                new Quiet(nowNanos, nowNanos),
+                new IdlePeriod(nowNanos, nowNanos),
                 0,
                 seed);
     }
 
     /** This state after the next poll has begun. */
-    AgentState looking(long id, long nowNanos) {
-        return with().watch(watch.looking(id, nowNanos))
-                .quiet(new Quiet(quiet.untilNanos(), quiet.untilNanos()))
+    AgentState polling(long id, long nowNanos) {
+        return with().reporting(reporting.polling(id, nowNanos))
+                .idle(new IdlePeriod(idle.untilNanos(), idle.untilNanos()))
                 .lastId(id)
                 .build();
     }
 
     /** Whether this stopped primary has seen, on another member, a successor that its assignment does not know. */
     public boolean isReplaced() {
-        return server.storage().wal().unknownSuccessor(pledge).isPresent();
+        return server.storage().wal().unknownSuccessor(persisted).isPresent();
     }
 
     public Optional<AgentReport> lastReport() {
-        return watch.told();
+        return reporting.lastReport();
     }
 
     /** The primary that accepts writes, or the standby leader, as far as this agent knows. */
     public Optional<InstanceId> leader() {
-        return pledge.assignment().flatMap(goal -> switch (goal) {
+        return persisted.assignment().flatMap(goal -> switch (goal) {
             case Assignment.Lead lead ->
                 lastReport()
-                        .filter(report -> lead.upstream().isPresent() ? report.holdsAsStandby() : report.servesWrites())
+                        .filter(report -> lead.upstream().isPresent() ? report.holdsKeyAsStandby() : report.servesWrites())
                         .map(AgentReport::instance);
             case Assignment.Follow follow ->
                 follow.leaderReady() ? Optional.of(follow.leader()) : Optional.<InstanceId>empty();
@@ -149,10 +149,10 @@ public record AgentState(
     /**
      * The write deadline, by the last lease renewal or by an extension from other members; empty if there is neither.
      */
-    public Optional<Long> authorityUntilNanos() {
-        var leased = holding.handle().filter(_ -> holding.confirmed()).map(_ -> holding.untilNanos());
-        var vouched = pledge.isToLead() ? canary.vouchesUntil(pledge.accepted()) : Optional.<Long>empty();
-        return vouched.filter(until -> leased.isEmpty() || until - leased.get() > 0)
+    public Optional<Long> writeDeadlineNanos() {
+        var leased = lease.handle().filter(_ -> lease.confirmed()).map(_ -> lease.untilNanos());
+        var extended = persisted.isToLead() ? heartbeat.extendedUntil(persisted.accepted()) : Optional.<Long>empty();
+        return extended.filter(until -> leased.isEmpty() || until - leased.get() > 0)
                 .or(() -> leased);
     }
 
@@ -160,9 +160,9 @@ public record AgentState(
      * Whether the server accepts writes under an extension by other members, although its lease could not be renewed.
      */
     public boolean isWithoutLeaseAt(long nowNanos) {
-        return server.seen().isWritable()
-                && !holding.isValidAt(nowNanos)
-                && authorityUntilNanos().filter(until -> nowNanos - until < 0).isPresent();
+        return server.lastPoll().isWritable()
+                && !lease.isValidAt(nowNanos)
+                && writeDeadlineNanos().filter(until -> nowNanos - until < 0).isPresent();
     }
 
 }

@@ -21,7 +21,7 @@ record Availability(AgentState state) {
      *
      * @param before the previous result
      */
-    Optional<Long> lastLed(Optional<Long> before, long nowNanos) {
+    Optional<Long> lastPrimaryNanos(Optional<Long> before, long nowNanos) {
         if (new SiteClients(state).areAccepted(nowNanos)
                 || (holdsClients() && state.leader().equals(Optional.of(state.config().instance())))) {
             return Optional.of(nowNanos);
@@ -36,8 +36,8 @@ record Availability(AgentState state) {
     }
 
     /** Whether the primary has stopped or is stopping, and this agent knows of no successor that accepts writes. */
-    boolean isBetweenLeaders() {
-        return state.pledge().assignment()
+    boolean isBetweenPrimaries() {
+        return state.persisted().assignment()
                 .filter(goal -> switch (goal) {
                     case Assignment.Lead lead ->
                         lead.upstream().isEmpty()
@@ -56,12 +56,12 @@ record Availability(AgentState state) {
      * if unknown.
      */
     Optional<Boolean> serverAwayAt(long nowNanos) {
-        if (state.duty().isAt(ServerWork.Stop.class) || holdsClients()) {
+        if (state.work().isRunning(ServerWork.Stop.class) || holdsClients()) {
             return Optional.of(true);
         }
         var soon = nowNanos - state.server().sinceNanos() < SOON_BACK.toNanos();
-        return switch (state.server().seen().state()) {
-            case RUNNING -> Optional.of(state.server().doomed());
+        return switch (state.server().lastPoll().state()) {
+            case RUNNING -> Optional.of(state.server().mustKill());
             case STOPPING -> Optional.of(true);
             case STOPPED, CRASHED -> Optional.of(soon);
             case STARTING -> Optional.of(nowNanos - state.server().sinceNanos() < LONGEST_HELD_START.toNanos());
@@ -71,12 +71,12 @@ record Availability(AgentState state) {
     }
 
     /** Whether the instance is assigned to stay stopped, other than for a major upgrade. */
-    boolean isToRest() {
-        return state.pledge().assignment().filter(Assignment.Rest.class::isInstance).isPresent()
-                && state.pledge().hold().isEmpty();
+    boolean isToStayStopped() {
+        return state.persisted().assignment().filter(Assignment.Rest.class::isInstance).isPresent()
+                && state.persisted().hold().isEmpty();
     }
 
     private boolean holdsClients() {
-        return state.pledge().hold().filter(Assignment.Hold::clientsWait).isPresent();
+        return state.persisted().hold().filter(Assignment.Hold::clientsWait).isPresent();
     }
 }

@@ -22,25 +22,25 @@ final class BlockedReplay {
     private BlockedReplay() {}
 
     /** @return whether a work was begun */
-    static boolean pursue(Turn turn, Upstream leader) {
+    static boolean pursue(StepContext step, Upstream leader) {
         if (leader.epoch().isEmpty()
-                || !turn.server.seen().replayIsBlocked()
-                || turn.server.following().filter(leader::equals).isEmpty()
-                || turn.duty.side().isPresent()
-                || !turn.isDue(turn.server.appliedNanos() + GRACE.toNanos())) {
+                || !step.server.lastPoll().replayIsBlocked()
+                || step.server.following().filter(leader::equals).isEmpty()
+                || step.work.background().isPresent()
+                || !step.isDue(step.server.appliedNanos() + GRACE.toNanos())) {
             return false;
         }
-        if (turn.repair.fit().filter(Fit.BlocksCommits.class::isInstance).isPresent()) {
-            RepairProgress.forgetFit(turn);
-            turn.serve(new ServerWork.Follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
+        if (step.rejoin.compatibility().filter(Fit.BlocksCommits.class::isInstance).isPresent()) {
+            RejoinProgress.forgetComparison(step);
+            step.begin(new ServerWork.Follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
             return true;
         }
-        var pause = Following.isStreamingFrom(turn, leader) ? ASK_AGAIN_WHILE_STREAMING : ASK_AGAIN;
-        if (!turn.isDue(turn.server.blockCheckedNanos() + pause.toNanos())) {
+        var pause = Following.isStreamingFrom(step, leader) ? ASK_AGAIN_WHILE_STREAMING : ASK_AGAIN;
+        if (!step.isDue(step.server.blockCheckedNanos() + pause.toNanos())) {
             return false;
         }
-        ServerNews.blockedReplayChecked(turn);
-        turn.serve(new ServerWork.CheckFit(leader));
+        ServerViewUpdater.blockedReplayChecked(step);
+        step.begin(new ServerWork.CheckFit(leader));
         return true;
     }
 }

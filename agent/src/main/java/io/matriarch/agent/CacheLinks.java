@@ -23,51 +23,9 @@ final class CacheLinks {
 
     /** Each lambda takes memory, so work that no failover waits for is left out. */
     static final List<String> PREFIXES = Stream.concat(
-                    Stream.of(
-                            "lease/",
-                            "failover/",
-                            "protocol/agent/",
-                            "protocol/internal/report/",
-                            "protocol/\\w+/SharedWal",
-                            "agent/[A-Z]",
-                            "agent/internal/deadman/",
-                            "agent/callback/",
-                            "agent/decider/",
-                            "agent/patroni/",
-                            "agent/rest/Snapshot",
-                            "agent/sidecar/Address",
-                            "agent/sidecar/Former",
-                            "agent/sidecar/Pool",
-                            "agent/sidecar/Stale"),
-                    Stream.of(
-                                    "Canaries",
-                                    "Comparison",
-                                    "Configuration",
-                                    "Counting",
-                                    "Declarations",
-                                    "Fitness",
-                                    "GivingWay",
-                                    "History",
-                                    "Installation",
-                                    "LocalPostgres",
-                                    "LocalWal",
-                                    "ManagedServer",
-                                    "OwnWal",
-                                    "Postmaster",
-                                    "Processes",
-                                    "Promot",
-                                    "Replay",
-                                    "ServerLog",
-                                    "ServerObserver",
-                                    "ServerProcesses",
-                                    "ServerStart",
-                                    "Shutdown",
-                                    "Sql",
-                                    "UserSlots",
-                                    "WalFiles",
-                                    "WalPages",
-                                    "WalRecords")
-                            .map(name -> "agent/postgres/(?:internal/\\w+/)?" + name))
+                    Stream.of("etcd/lease/", "core/failover/", "protocol/agent/", "protocol/report/", "protocol/\\w+/SharedWal", "agent/rules/", "agent/state/", "agent/process/", "agent/control/", "agent/watchdog/", "agent/callback/", "agent/decider/", "agent/patroni/", "agent/rest/Snapshot", "agent/vip/VirtualIp", "agent/\\w+/Former", "agent/\\w+/Pool", "agent/pgbouncer/Stale"),
+                    Stream.of("Configuration", "DeclaredState", "HeartbeatWriter", "History", "Installation", "LocalPostgres", "LocalWal", "ManagedServer", "Postmaster", "Processes", "Replay", "ServerLog", "ServerObserver", "ServerProcesses", "ServerStart", "Shutdown", "Sql", "StandbyPromotion", "SwitchoverDemotion", "SyncStandbyConfig", "TimelineComp", "UserSlots", "WalFiles", "WalPages", "WalRecords")
+                            .map(name -> "agent/\\w+/" + name))
             .map(name -> "io/matriarch/" + name)
             .toList();
 

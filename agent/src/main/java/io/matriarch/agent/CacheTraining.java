@@ -1,6 +1,6 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.postgres.Certificate;
+import io.matriarch.agent.postgres.SelfSignedCertificate;
 import io.matriarch.agent.postgres.DriverWarmup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -18,7 +18,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.runtime.Carriers;
+import io.matriarch.runtime.CarrierThreads;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class CacheTraining {
 
     /** Takes an empty directory to work in. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Carriers.provide();
+        CarrierThreads.provide();
         var base = Path.of(arguments[0]);
         var waiting = new Waiting(Ticker.system(), Pause.real());
         var etcd = listener();
@@ -71,8 +71,8 @@ final class CacheTraining {
             DriverWarmup.run(home, ServerSettings.of(config), waiting.ticker());
             DeciderWarmup.run();
             ProtocolJson.read(ProtocolJson.write(new ToAgent.Configure(config)), ToAgent.class);
-            Rehearsal.of(config, true);
-            Rehearsal.of(config, false);
+            AgentWarmup.run(config, true);
+            AgentWarmup.run(config, false);
             hasRun = waiting.until(waiting.deadline(TIMEOUT), Duration.ofMillis(100), () -> answers(config));
             shakeHands(base, etcd.getLocalPort(), home);
             waiting.pause().pause(RUN);
@@ -127,7 +127,7 @@ final class CacheTraining {
 
     /** A rejoin begins with a login over TLS, which has a timeout. The agent has made that certificate unless openssl is missing. */
     private static void shakeHands(Path base, int etcdPort, Home home) throws IOException {
-        var pair = Certificate.Pair.of(home);
+        var pair = SelfSignedCertificate.Pair.of(home);
         var files = new TreeMap<String, String>();
         files.put(NamedSetting.REST_CERTFILE.key(), pair.certificate().toString());
         files.put(NamedSetting.REST_KEYFILE.key(), pair.key().toString());

@@ -27,24 +27,24 @@ final class Callbacks {
                 ? trigger.stopped(isRestarting(state))
                 : role(state)
                         .flatMap(role ->
-                                trigger.running(role, server.seen().parameters().flatMap(ParameterReport::declared)));
+                                trigger.running(role, server.lastPoll().parameters().flatMap(ParameterReport::declared)));
         due.ifPresent(callback -> runner.accept(callback, state.config().settings()));
     }
 
     /** Only the holder of the leader key is announced as primary; a server that was promoted by hand is not. */
     private static Optional<Callback.Role> role(AgentState state) {
-        var seen = state.server().seen();
+        var seen = state.server().lastPoll();
         if (seen.state() != PostgresReport.ServerState.RUNNING) {
             return Optional.empty();
         }
         var isStandby = seen.role().equals(Optional.of(PostgresReport.ServerRole.STANDBY));
-        if (!state.pledge().isToLead()) {
+        if (!state.persisted().isToLead()) {
             return isStandby ? Optional.of(Callback.Role.REPLICA) : Optional.empty();
         }
         return state.leader().map(_ -> isStandby ? Callback.Role.STANDBY_LEADER : Callback.Role.PRIMARY);
     }
 
     private static boolean isRestarting(AgentState state) {
-        return state.errands().stream().anyMatch(errand -> errand.work() == ToAgent.Work.RESTART && errand.begun());
+        return state.tasks().stream().anyMatch(task -> task.work() == ToAgent.Work.RESTART && task.begun());
     }
 }

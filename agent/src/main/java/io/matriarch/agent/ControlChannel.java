@@ -27,7 +27,7 @@ final class ControlChannel implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlChannel.class);
     private static final int LONGEST_LINE_BYTES = 1 << 20;
-    private static final int MOST_UNHEARD = 256;
+    private static final int MAX_UNSENT = 256;
 
     private sealed interface Line {
         record Whole(String text) implements Line {}
@@ -38,7 +38,7 @@ final class ControlChannel implements AutoCloseable {
     private final SocketChannel connection;
     private final FromAgent.Welcome welcome;
     /** The messages to send; an empty one closes the channel. */
-    private final BlockingQueue<Optional<FromAgent>> unheard = new ArrayBlockingQueue<>(MOST_UNHEARD);
+    private final BlockingQueue<Optional<FromAgent>> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
 
     private final ReportDeltas deltas = new ReportDeltas();
     private final Thread writer;
@@ -52,7 +52,7 @@ final class ControlChannel implements AutoCloseable {
 
     /** Never blocks. */
     void send(FromAgent message) {
-        if (!unheard.offer(Optional.of(message))) {
+        if (!unsent.offer(Optional.of(message))) {
             LOG.warn("closing the channel of an orchestrator that does not read its messages");
             close();
         }
@@ -64,14 +64,14 @@ final class ControlChannel implements AutoCloseable {
      * @param greeted called once, with the orchestrator's name, after a valid hello has been answered
      * @param received called for every message after that
      */
-    void converse(Consumer<String> greeted, Consumer<ToAgent> received) throws IOException {
+    void readAll(Consumer<String> greeted, Consumer<ToAgent> received) throws IOException {
         // Channels.newInputStream and a writer on the same channel would share a lock with other streams; reading here
         // goes
         // through the channel itself.
         var in = new BufferedInputStream(Channels.newInputStream(new Reading(connection)));
         var hello = false;
         for (var line = next(in); line.isPresent(); line = next(in)) {
-            var message = understood(line.get());
+            var message = parse(line.get());
             if (message.isEmpty()) {
                 continue;
             }
@@ -98,7 +98,7 @@ final class ControlChannel implements AutoCloseable {
         }
     }
 
-    private Optional<ToAgent> understood(Line line) {
+    private Optional<ToAgent> parse(Line line) {
         switch (line) {
             case Line.TooLong() -> {
                 reject("message exceeds the limit of " + LONGEST_LINE_BYTES + " bytes");
@@ -142,7 +142,7 @@ final class ControlChannel implements AutoCloseable {
 
     private void writeAll() {
         try {
-            for (var message = unheard.take(); message.isPresent(); message = unheard.take()) {
+            for (var message = unsent.take(); message.isPresent(); message = unsent.take()) {
                 write(message.get());
             }
         } catch (InterruptedException ending) {
@@ -164,7 +164,7 @@ final class ControlChannel implements AutoCloseable {
     /** Sends what is queued, then closes the connection. */
     private void finish() {
         try {
-            unheard.put(Optional.empty());
+            unsent.put(Optional.empty());
             writer.join();
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -175,8 +175,8 @@ final class ControlChannel implements AutoCloseable {
     public void close() {
         closeConnection();
         // Ends a writer that waits for a message. If the queue is full, its next write fails instead.
-        if (!unheard.offer(Optional.empty())) {
-            LOG.debug("channel closed with {} unsent messages", unheard.size());
+        if (!unsent.offer(Optional.empty())) {
+            LOG.debug("channel closed with {} unsent messages", unsent.size());
         }
     }
 

@@ -66,7 +66,7 @@ final class ControlServer implements AutoCloseable {
         }
     }
 
-    void hangUp(long channel) {
+    void disconnect(long channel) {
         var there = open.get(channel);
         if (there != null) {
             there.close();
@@ -82,7 +82,7 @@ final class ControlServer implements AutoCloseable {
         return newest != null;
     }
 
-    void tell(FromAgent message) {
+    void broadcast(FromAgent message) {
         open.values().forEach(channel -> channel.send(message));
     }
 
@@ -103,11 +103,11 @@ final class ControlServer implements AutoCloseable {
         var channel = new ControlChannel(connection, welcome);
         Thread.ofVirtual().name("control-" + id).start(() -> {
             try (channel) {
-                channel.converse(
+                channel.readAll(
                         orchestrator -> {
                             LOG.info("orchestrator {} connected (channel {})", orchestrator, id);
                             open.put(id, channel);
-                            hangUpBefore(orchestrator, id);
+                            disconnectEarlier(orchestrator, id);
                             inputs.accept(new Input.ChannelOpened(id));
                         },
                         message -> inputs.accept(new Input.Received(id, message)));
@@ -122,10 +122,10 @@ final class ControlServer implements AutoCloseable {
         });
     }
 
-    private void hangUpBefore(String orchestrator, long id) {
+    private void disconnectEarlier(String orchestrator, long id) {
         var before = latest.put(orchestrator, id);
         if (before != null) {
-            hangUp(before);
+            disconnect(before);
         }
     }
 

@@ -5,13 +5,13 @@ final class Detaching {
 
     private Detaching() {}
 
-    static void pursue(Turn turn) {
-        if (!turn.server.isUp()) {
-            AgentDecider.describe(turn);
-        } else if (turn.server.mayWrite()) {
-            turn.serve(turn.stop());
-        } else if (!turn.server.detached() && turn.mayTry()) {
-            turn.serve(new ServerWork.Detach());
+    static void pursue(StepContext step) {
+        if (!step.server.isUp()) {
+            AgentDecider.inspectStopped(step);
+        } else if (step.server.mayWrite()) {
+            step.begin(step.stop());
+        } else if (!step.server.detached() && step.mayTry()) {
+            step.begin(new ServerWork.Detach());
         }
     }
 }

@@ -16,52 +16,52 @@ final class HandsOff {
     private HandsOff() {}
 
     /** Replaces every step towards the assignment. */
-    static void pursue(Turn turn) {
-        if (turn.pledge.assignment().orElse(null) instanceof Assignment.Lead lead
-                && LeaseKeeping.isHeldFor(turn, lead)
-                && maintainsSet(turn, lead)) {
-            Acknowledgements.pursue(turn, lead);
+    static void pursue(StepContext step) {
+        if (step.persisted.assignment().orElse(null) instanceof Assignment.Lead lead
+                && LeaseRules.isHeldFor(step, lead)
+                && maintainsSet(step, lead)) {
+            SyncStandbyRules.pursue(step, lead);
         }
-        AgentDecider.describe(turn);
+        AgentDecider.inspectStopped(step);
     }
 
     /** Otherwise a standby that the operator stops would hold all commits. */
-    private static boolean maintainsSet(Turn turn, Assignment.Lead lead) {
+    private static boolean maintainsSet(StepContext step, Assignment.Lead lead) {
         return lead.quorum().flatMap(Assignment.Quorum::inPause).isPresent()
-                && turn.server.isUp()
-                && turn.server.seen().isWritable();
+                && step.server.isUp()
+                && step.server.lastPoll().isWritable();
     }
 
     /** Whether a server that has exited is taken as stopped, without killing what works in its data directory: that may be pg_ctl restart. */
-    static boolean sparesProcesses(Turn turn) {
-        return turn.config.keepsHandsOff()
-                && turn.duty.isIdle()
-                && !turn.server.deadline().isFrozen();
+    static boolean sparesProcesses(StepContext step) {
+        return step.config.keepsHandsOff()
+                && step.work.isIdle()
+                && !step.server.deadline().isFrozen();
     }
 
     /** Whether a server that was started by hand may run without the leader key. */
-    static boolean allowsStartOf(Turn turn, PostgresReport started) {
-        return turn.config.keepsHandsOff()
+    static boolean allowsStartOf(StepContext step, PostgresReport started) {
+        return step.config.keepsHandsOff()
                 && started.role()
                         .filter(role -> role == PostgresReport.ServerRole.STANDBY)
                         .isPresent();
     }
 
     /** The pause is over, and anything may have been changed meanwhile. */
-    static void end(Turn turn) {
-        ServerTasks.requestReconfigure(turn);
-        RepairProgress.reset(turn);
-        Acknowledgements.forgetApplied(turn);
-        ServerNews.changedByHand(turn);
+    static void end(StepContext step) {
+        ServerTasks.requestReconfigure(step);
+        RejoinProgress.reset(step);
+        SyncStandbyRules.forgetApplied(step);
+        ServerViewUpdater.changedByHand(step);
     }
 
     /** The conditions for a report. They confirm the pause once no work that changes the server is under way. */
-    static List<Condition> told(Turn turn, boolean atWork) {
-        return turn.config.keepsHandsOff() && !atWork
+    static List<Condition> reportedConditions(StepContext step, boolean atWork) {
+        return step.config.keepsHandsOff() && !atWork
                 ? Stream.concat(
                                 Stream.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF)),
-                                turn.conditions.stream())
+                                step.conditions.stream())
                         .toList()
-                : turn.conditions;
+                : step.conditions;
     }
 }

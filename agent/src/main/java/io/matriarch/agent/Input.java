@@ -11,7 +11,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.IntegrityReport;
 import io.matriarch.protocol.internal.condition.Condition;
-import io.matriarch.protocol.internal.condition.OlderSentences;
+import io.matriarch.protocol.internal.condition.LegacyEventTexts;
 import io.matriarch.protocol.internal.site.PeerServer;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ public sealed interface Input {
     record LoginsFail(long sinceNanos, String cause) implements Input {}
 
     /** The result of a poll that began after its action. */
-    record Observed(long id, PostgresReport report) implements Input {}
+    record Polled(long id, PostgresReport report) implements Input {}
 
     /**
      * A heartbeat write has ended.
@@ -49,7 +49,7 @@ public sealed interface Input {
      * @param sentNanos the monotonic time just before it was sent, from which the write deadline counts
      * @param outcome done only if all standbys that it waited for have flushed it
      */
-    record Sung(long id, long sentNanos, Outcome outcome) implements Input {}
+    record HeartbeatEnded(long id, long sentNanos, Outcome outcome) implements Input {}
 
     /** A TCP handshake has ended; without a result if it failed on this host. */
     record Probed(long id, Optional<HostProbe> result) implements Input {}
@@ -58,7 +58,7 @@ public sealed interface Input {
     record MemberProbed(long id, MemberProbeResult result) implements Input {}
 
     /** A work has ended, or a kill. */
-    record Ended(long id, WorkResult result) implements Input {}
+    record WorkEnded(long id, WorkResult result) implements Input {}
 
     /** The progress of a long work. */
     record Progressed(long id, Progress progress) implements Input {}
@@ -67,13 +67,13 @@ public sealed interface Input {
      * A call to etcd has ended. The write deadline counts from {@code sentNanos}, the monotonic time just before the
      * call.
      */
-    record Answered(long id, long sentNanos, LeaseAnswer answer) implements Input {}
+    record LeaseAnswered(long id, long sentNanos, LeaseAnswer answer) implements Input {}
 
     /** The backup repository was checked. */
-    record ArchiveSeen(long id, ArchiveReport report) implements Input {}
+    record RepositoryChecked(long id, ArchiveReport report) implements Input {}
 
     /** Damaged pages, gaps in the archive or the jobs have changed. */
-    record IntegritySeen(IntegrityReport report) implements Input {}
+    record IntegrityChanged(IntegrityReport report) implements Input {}
 
     /** A backup has ended. */
     record BackedUp(long id, Outcome outcome) implements Input {}
@@ -85,17 +85,17 @@ public sealed interface Input {
     record DeadlineAcknowledged(long untilNanos) implements Input {}
 
     /** All current health conditions of the sidecars and other side features. */
-    record Surrounded(List<Condition> conditions) implements Input {
-        public Surrounded {
+    record ConditionsChanged(List<Condition> conditions) implements Input {
+        public ConditionsChanged {
             conditions = List.copyOf(conditions);
         }
     }
 
     /** Extension packages were installed, so more of the declaration may apply. */
-    record Supplied() implements Input {}
+    record SoftwareInstalled() implements Input {}
 
     /** Publishing to etcd has begun to fail, or works again. */
-    record Heard(boolean byEtcd) implements Input {}
+    record PublishingChanged(boolean works) implements Input {}
 
     /** A host of the other site has answered, or has not because of {@code problem}. */
     record PeerSeen(NodeAddress address, Optional<PeerServer> server, String problem) implements Input {}

@@ -27,18 +27,18 @@ final class IntegrityLink {
         work.start(
                 () -> ServerSettings.of(config),
                 () -> serverAnswers,
-                report -> inputs.accept(new Input.IntegritySeen(report)));
+                report -> inputs.accept(new Input.IntegrityChanged(report)));
     }
 
     /** Called after each step of the agent. The connections that are reserved for superusers are left to its health checks. */
     void consider(AgentState state) {
         config = state.config();
-        var server = state.server().seen();
+        var server = state.server().lastPoll();
         serverAnswers = server.state() == PostgresReport.ServerState.RUNNING
                 && server.supplies().connections().orElse(1) > 0;
     }
 
-    void hear(Input input) {
+    void receive(Input input) {
         if (input instanceof Input.Received(var _, ToAgent.Jobs(var orders))) {
             work.order(orders);
         } else if (input

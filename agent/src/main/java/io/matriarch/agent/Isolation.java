@@ -44,7 +44,7 @@ record Isolation(
     private static final Duration LONGEST_DELAY = Duration.ofSeconds(7);
 
     /** How long before the end of the delay the primary is frozen. */
-    private static final Duration HEAD_START = Duration.ofMillis(500);
+    private static final Duration LEAD_TIME = Duration.ofMillis(500);
 
     /** Two heartbeat writes, so a healthy primary probes nothing. */
     private static final Duration SILENCE = Duration.ofSeconds(1);
@@ -75,129 +75,129 @@ record Isolation(
     }
 
     /** Runs in every step, after {@link WriteDeadline#update}. */
-    static void pursue(Turn turn) {
-        if (turn.isolation.isFrozen()) {
-            whileFrozen(turn);
+    static void pursue(StepContext step) {
+        if (step.isolation.isFrozen()) {
+            whileFrozen(step);
         }
-        var delay = delay(turn);
-        if (delay.isPresent() && turn.isolation.endedNanos.isEmpty()) {
+        var delay = delay(step);
+        if (delay.isPresent() && step.isolation.endedNanos.isEmpty()) {
             // A watchdog of 0.5.0 is replaced now, and a new one continues a server that a lost one has left frozen.
-            order(turn, Optional.empty());
+            orderFreeze(step, Optional.empty());
         }
-        if (!turn.isolation.isFrozen()) {
+        if (!step.isolation.isFrozen()) {
             if (delay.isEmpty()
-                    || !turn.isDue(turn.isolation.contactNanos + SILENCE.toNanos())
-                    || !isReplaceable(turn)) {
+                    || !step.isDue(step.isolation.contactNanos + SILENCE.toNanos())
+                    || !isReplaceable(step)) {
                 return;
             }
-            if (isIsolatedFor(turn, delay.get().minus(HEAD_START))) {
-                order(turn, Optional.of(latestEnd(turn)));
-                ServerNews.frozen(turn);
+            if (isIsolatedFor(step, delay.get().minus(LEAD_TIME))) {
+                orderFreeze(step, Optional.of(latestEnd(step)));
+                ServerViewUpdater.frozen(step);
             }
         }
-        probe(turn);
+        probe(step);
     }
 
-    private static void whileFrozen(Turn turn) {
-        if (turn.server.deadline().isFrozen() || !turn.server.mayWrite()) {
-            order(turn, Optional.empty());
-        } else if (turn.isolation.frozenUntil.filter(turn::hasCome).isPresent()) {
-            thaw(turn);
-        } else if (!turn.isolation.frozenUntil.equals(Optional.of(latestEnd(turn)))) {
-            order(turn, Optional.of(latestEnd(turn)));
+    private static void whileFrozen(StepContext step) {
+        if (step.server.deadline().isFrozen() || !step.server.mayWrite()) {
+            orderFreeze(step, Optional.empty());
+        } else if (step.isolation.frozenUntil.filter(step::hasCome).isPresent()) {
+            thaw(step);
+        } else if (!step.isolation.frozenUntil.equals(Optional.of(latestEnd(step)))) {
+            orderFreeze(step, Optional.of(latestEnd(step)));
         }
     }
 
     /** An agent that runs has replaced the early freeze with that of the write deadline by then. */
-    private static long latestEnd(Turn turn) {
-        return WriteDeadline.latestNanos(turn) + turn.config.lease().margin().toNanos();
+    private static long latestEnd(StepContext step) {
+        return WriteDeadline.latestNanos(step) + step.config.lease().margin().toNanos();
     }
 
     /** Empty unless the server is a primary that a failover would fence by detaching its standbys, after a delay. */
-    private static Optional<Duration> delay(Turn turn) {
-        if (!WriteDeadline.mayFreeze(turn) || turn.server.deadline().isFrozen() || !waitsForStandbys(turn)) {
+    private static Optional<Duration> delay(StepContext step) {
+        if (!WriteDeadline.mayFreeze(step) || step.server.deadline().isFrozen() || !waitsForStandbys(step)) {
             return Optional.empty();
         }
-        return Optional.of(FailoverDelay.of(turn.config.settings()))
+        return Optional.of(FailoverDelay.of(step.config.settings()))
                 .filter(delay -> delay.compareTo(SHORTEST_DELAY) >= 0)
                 .map(delay -> delay.compareTo(LONGEST_DELAY) < 0 ? delay : LONGEST_DELAY);
     }
 
     /** With the empty set in force, a failover is refused or waits for the lease. */
-    private static boolean waitsForStandbys(Turn turn) {
-        return turn.acknowledging
-                .recordedFor(turn.pledge.accepted())
+    private static boolean waitsForStandbys(StepContext step) {
+        return step.sync
+                .recordedFor(step.persisted.accepted())
                 .map(stored -> !stored.record().inForce().contains(StandbySet.NONE))
-                .orElseGet(() -> turn.pledge.waiver().isPresent() && !WriteDeadline.isOnlyMember(turn));
+                .orElseGet(() -> step.persisted.waiver().isPresent() && !WriteDeadline.isOnlyMember(step));
     }
 
-    private static boolean isReplaceable(Turn turn) {
-        return !turn.config.paused().orElse(false)
-                && !turn.config.keepsHandsOff()
-                && others(turn).stream().anyMatch(Isolation::isPromotable);
+    private static boolean isReplaceable(StepContext step) {
+        return !step.config.paused().orElse(false)
+                && !step.config.keepsHandsOff()
+                && others(step).stream().anyMatch(Isolation::isPromotable);
     }
 
     private static boolean isPromotable(Member member) {
-        return member.mayLead()
+        return member.mayBePromoted()
                 && !member.patroni().nofailover()
                 && !member.status().equals(Optional.of(MemberStatus.SORTS_DIFFERENTLY));
     }
 
     /** Silence alone may be this agent's own stall. So a recent round must have failed, and etcd must have had time to answer. */
-    private static boolean isIsolatedFor(Turn turn, Duration time) {
-        return turn.isDue(turn.isolation.contactNanos + time.toNanos())
-                && turn.server.isUp()
-                && hasFailedToReachMembers(turn)
-                && turn.isDue(turn.server.deadline().awakeSince() + SILENCE.toNanos());
+    private static boolean isIsolatedFor(StepContext step, Duration time) {
+        return step.isDue(step.isolation.contactNanos + time.toNanos())
+                && step.server.isUp()
+                && hasFailedToReachMembers(step)
+                && step.isDue(step.server.deadline().awakeSince() + SILENCE.toNanos());
     }
 
-    private static boolean hasFailedToReachMembers(Turn turn) {
-        return turn.isolation
+    private static boolean hasFailedToReachMembers(StepContext step) {
+        return step.isolation
                 .unansweredNanos
-                .filter(sent -> !turn.hasCome(sent + EVIDENCE_LIFE.toNanos()))
+                .filter(sent -> !step.hasCome(sent + EVIDENCE_LIFE.toNanos()))
                 .isPresent();
     }
 
-    private static void probe(Turn turn) {
-        var own = turn.isolation;
-        if (own.round.pending > 0 || !turn.isDue(own.round.sentNanos + ROUND.toNanos())) {
+    private static void probe(StepContext step) {
+        var own = step.isolation;
+        if (own.round.pending > 0 || !step.isDue(own.round.sentNanos + ROUND.toNanos())) {
             return;
         }
-        var members = others(turn);
-        var round = new Round(turn.nextId(), turn.now, members.size(), false);
-        turn.isolation = own.withRound(round);
-        members.forEach(member -> turn.act(new Action.ProbeMember(round.id, member, ROUND)));
-        askOrchestrators(turn);
+        var members = others(step);
+        var round = new Round(step.nextId(), step.now, members.size(), false);
+        step.isolation = own.withRound(round);
+        members.forEach(member -> step.act(new Action.ProbeMember(round.id, member, ROUND)));
+        askOrchestrators(step);
     }
 
-    private static void askOrchestrators(Turn turn) {
-        turn.channels.stream()
+    private static void askOrchestrators(StepContext step) {
+        step.channels.stream()
                 .filter(channel -> channel != Input.DECIDER_CHANNEL)
-                .forEach(channel -> turn.send(channel, new FromAgent.AssignmentRequested()));
+                .forEach(channel -> step.send(channel, new FromAgent.AssignmentRequested()));
     }
 
     /** Whether a round of probes needs a lease renewal to go with it. The regular one may come too late. */
-    static boolean needsRenewal(Turn turn) {
-        var sent = turn.isolation.round.sentNanos;
-        return sent - turn.isolation.contactNanos > 0 && sent - turn.holding.calledNanos() > 0;
+    static boolean needsRenewal(StepContext step) {
+        var sent = step.isolation.round.sentNanos;
+        return sent - step.isolation.contactNanos > 0 && sent - step.lease.calledNanos() > 0;
     }
 
-    private static List<Member> others(Turn turn) {
-        return turn.config.members().stream()
-                .filter(member -> !member.instance().equals(turn.config.instance()))
+    private static List<Member> others(StepContext step) {
+        return step.config.members().stream()
+                .filter(member -> !member.instance().equals(step.config.instance()))
                 .toList();
     }
 
     // Answers
 
     /** The REST port has no login, so a later epoch there counts as no answer, and only keeps the other members from ending the freeze. */
-    static void probed(Turn turn, Input.MemberProbed probed) {
-        var own = turn.isolation;
+    static void probed(StepContext step, Input.MemberProbed probed) {
+        var own = step.isolation;
         if (probed.id() != own.round.id) {
             return;
         }
-        var epoch = turn.pledge.accepted();
-        var named = epochOfThisSystem(turn, probed.result());
+        var epoch = step.persisted.accepted();
+        var named = epochOfThisSystem(step, probed.result());
         var isLater = named.filter(epoch::isBefore).isPresent();
         var round = new Round(
                 own.round.id,
@@ -205,81 +205,81 @@ record Isolation(
                 own.round.pending - 1,
                 own.round.confirms || named.equals(Optional.of(epoch)));
         var failed = round.pending == 0 && round.sentNanos - own.contactNanos > 0;
-        turn.isolation = own.with().round(round).unansweredNanos(failed ? Optional.of(round.sentNanos) : own.unansweredNanos).outdated(isLater ? Optional.of(epoch) : own.outdated).build();
+        step.isolation = own.with().round(round).unansweredNanos(failed ? Optional.of(round.sentNanos) : own.unansweredNanos).outdated(isLater ? Optional.of(epoch) : own.outdated).build();
         if (!isLater && !(probed.result() instanceof MemberProbeResult.NoAnswer)) {
             // The result can come a request's timeout after the handshake.
-            reachedAt(turn, round.sentNanos);
+            reachedAt(step, round.sentNanos);
         }
-        if (isConfirmedByMembers(turn)) {
-            thawIfFrozen(turn);
+        if (isConfirmedByMembers(step)) {
+            thawIfFrozen(step);
         }
     }
 
-    private static Optional<Epoch> epochOfThisSystem(Turn turn, MemberProbeResult result) {
+    private static Optional<Epoch> epochOfThisSystem(StepContext step, MemberProbeResult result) {
         return result instanceof MemberProbeResult.Accepted(var system, var epoch)
-                        && turn.pledge.assignment().orElse(null) instanceof Lead lead
+                        && step.persisted.assignment().orElse(null) instanceof Lead lead
                         && lead.system().equals(Optional.of(system))
                 ? Optional.of(epoch)
                 : Optional.empty();
     }
 
     /** The whole round is waited for, because the first member to answer may have missed a failover. */
-    private static boolean isConfirmedByMembers(Turn turn) {
-        return turn.isolation.round.pending == 0 && turn.isolation.round.confirms && !hasHeardOfLaterEpoch(turn);
+    private static boolean isConfirmedByMembers(StepContext step) {
+        return step.isolation.round.pending == 0 && step.isolation.round.confirms && !knowsLaterEpoch(step);
     }
 
-    private static boolean hasHeardOfLaterEpoch(Turn turn) {
-        return turn.isolation.outdated.equals(Optional.of(turn.pledge.accepted()));
+    private static boolean knowsLaterEpoch(StepContext step) {
+        return step.isolation.outdated.equals(Optional.of(step.persisted.accepted()));
     }
 
-    static void etcdAnswered(Turn turn, LeaseAnswer answer) {
+    static void etcdAnswered(StepContext step, LeaseAnswer answer) {
         switch (answer) {
-            case LeaseAnswer.Renewed(Renewal.Renewed _), LeaseAnswer.Acquired(Acquisition.Taken _) -> confirmed(turn);
+            case LeaseAnswer.Renewed(Renewal.Renewed _), LeaseAnswer.Acquired(Acquisition.Taken _) -> confirmed(step);
             case LeaseAnswer.Renewed(Renewal.Unknown _),
                     LeaseAnswer.Acquired(Acquisition.Unknown _),
                     LeaseAnswer.Recorded(Recording.Unknown _),
                     LeaseAnswer.LagRecorded _,
                     LeaseAnswer.Released _ -> {}
-            case LeaseAnswer.Renewed _, LeaseAnswer.Acquired _, LeaseAnswer.Recorded _ -> reached(turn);
+            case LeaseAnswer.Renewed _, LeaseAnswer.Acquired _, LeaseAnswer.Recorded _ -> reached(step);
         }
     }
 
     /** The primary is not isolated. That prevents an early freeze and does not end one, because a successor may exist. */
-    static void reached(Turn turn) {
-        reachedAt(turn, turn.now);
+    static void reached(StepContext step) {
+        reachedAt(step, step.now);
     }
 
-    private static void reachedAt(Turn turn, long nanos) {
-        var own = turn.isolation;
+    private static void reachedAt(StepContext step, long nanos) {
+        var own = step.isolation;
         var contact = nanos - own.contactNanos > 0 ? nanos : own.contactNanos;
-        turn.isolation =
+        step.isolation =
                 own.with().contactNanos(contact).unansweredNanos(Optional.empty()).build();
     }
 
     /** A synchronous standby, etcd or a decider has answered, and knows of no later epoch. */
-    static void confirmed(Turn turn) {
-        reached(turn);
-        thawIfFrozen(turn);
+    static void confirmed(StepContext step) {
+        reached(step);
+        thawIfFrozen(step);
     }
 
-    private static void thawIfFrozen(Turn turn) {
-        if (turn.isolation.isFrozen() && WriteDeadline.mayFreeze(turn)) {
-            thaw(turn);
+    private static void thawIfFrozen(StepContext step) {
+        if (step.isolation.isFrozen() && WriteDeadline.mayFreeze(step)) {
+            thaw(step);
         }
     }
 
     // The watchdog
 
     /** An overdue heartbeat write stays overdue, because W6 relies on that. A later {@code awakeSince} would move the write deadline. */
-    private static void thaw(Turn turn) {
-        order(turn, Optional.empty());
-        ServerNews.thawed(turn);
+    private static void thaw(StepContext step) {
+        orderFreeze(step, Optional.empty());
+        ServerViewUpdater.thawed(step);
     }
 
-    private static void order(Turn turn, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> until) {
-        var own = turn.isolation;
-        var ended = until.isEmpty() ? Optional.of(turn.now) : own.endedNanos;
-        turn.isolation = own.with().frozenUntil(until).endedNanos(ended).build();
-        turn.act(new Action.FreezeUntil(until.orElse(turn.now)));
+    private static void orderFreeze(StepContext step, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> until) {
+        var own = step.isolation;
+        var ended = until.isEmpty() ? Optional.of(step.now) : own.endedNanos;
+        step.isolation = own.with().frozenUntil(until).endedNanos(ended).build();
+        step.act(new Action.FreezeUntil(until.orElse(step.now)));
     }
 }

@@ -17,110 +17,110 @@ import java.util.Optional;
 final class Leading {
 
     /** How long a crashed primary waits for the orchestrator to choose a failover before it restarts in place. */
-    private static final Duration WORD_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration CHECKPOINT_AGAIN = Duration.ofSeconds(1);
 
     private Leading() {}
 
-    static void pursue(Turn turn, Lead goal) {
+    static void pursue(StepContext step, Lead goal) {
         // A backup from before a major upgrade has another system identifier.
         if (goal.restored().isEmpty()
-                && goal.system().filter(turn.server::isForeignTo).isPresent()) {
-            turn.blockedBy("the data directory has a different system identifier than the cluster: "
-                    + turn.server.data().orElseThrow().system());
-        } else if (SiteLink.objection(turn).isPresent()) {
-            AgentDecider.describe(turn);
-            SiteLink.objection(turn).ifPresent(turn::blockedBy);
-        } else if (isOfAnotherTime(turn, goal)) {
-            takeRestored(turn, goal.restored().orElseThrow());
-        } else if (WalIntegrity.olderCopy(turn).isPresent()) {
-            AgentDecider.describe(turn);
-            turn.blockedBy("not started as primary");
-        } else if (WalIntegrity.isReplaced(turn)) {
-            AgentDecider.describe(turn);
-            turn.blockedBy(
+                && goal.system().filter(step.server::isForeignTo).isPresent()) {
+            step.blockedBy("the data directory has a different system identifier than the cluster: "
+                    + step.server.data().orElseThrow().system());
+        } else if (SiteLink.objection(step).isPresent()) {
+            AgentDecider.inspectStopped(step);
+            SiteLink.objection(step).ifPresent(step::blockedBy);
+        } else if (awaitsRestoredData(step, goal)) {
+            takeRestored(step, goal.restored().orElseThrow());
+        } else if (WalIntegrity.olderCopy(step).isPresent()) {
+            AgentDecider.inspectStopped(step);
+            step.blockedBy("not started as primary");
+        } else if (WalIntegrity.isReplaced(step)) {
+            AgentDecider.inspectStopped(step);
+            step.blockedBy(
                     "not started as primary: another member is on timeline %s, which has replaced this one; waiting for an orchestrator"
-                            .formatted(turn.server.storage().wal().successor().orElseThrow()));
-        } else if (!turn.server.isUp()) {
-            fromDown(turn, goal);
-        } else if (turn.server.seen().isWritable()) {
-            asPrimary(turn, goal);
-        } else if (isRunningStandby(turn)) {
-            asStandby(turn, goal);
+                            .formatted(step.server.storage().wal().successor().orElseThrow()));
+        } else if (!step.server.isUp()) {
+            fromStopped(step, goal);
+        } else if (step.server.lastPoll().isWritable()) {
+            asPrimary(step, goal);
+        } else if (isRunningStandby(step)) {
+            asStandby(step, goal);
         } else {
             // It is starting as primary; the key may be needed for another epoch meanwhile.
-            LeaseKeeping.isHeldFor(turn, goal);
+            LeaseRules.isHeldFor(step, goal);
         }
     }
 
     /** A running primary's leader key, its synchronous set and the {@link RpoGuard} do not wait for work on its catalog or configuration. */
-    static void pursueWhileConfiguring(Turn turn) {
-        if (!turn.duty.isOnlyConfiguring()
-                || !turn.server.isUp()
-                || !turn.server.seen().isWritable()
-                || !(turn.pledge.assignment().orElse(null) instanceof Lead goal)
+    static void pursueWhileConfiguring(StepContext step) {
+        if (!step.work.isOnlyConfiguring()
+                || !step.server.isUp()
+                || !step.server.lastPoll().isWritable()
+                || !(step.persisted.assignment().orElse(null) instanceof Lead goal)
                 || goal.upstream().isPresent()) {
             return;
         }
-        turn.clearObstacle();
-        if (turn.server.directory().isEmpty()) {
+        step.clearObstacle();
+        if (step.server.directory().isEmpty()) {
             // A checkpoint has ended, and the data directory is inspected again only after this work.
-            if (turn.hasAuthorityFor(goal.epoch())) {
-                Acknowledgements.pursue(turn, goal);
+            if (step.mayWriteIn(goal.epoch())) {
+                SyncStandbyRules.pursue(step, goal);
             }
-        } else if (!isOfAnotherTime(turn, goal)) {
-            pursue(turn, goal);
+        } else if (!awaitsRestoredData(step, goal)) {
+            pursue(step, goal);
         }
     }
 
     /** Whether the assignment promotes restored data, and the data directory is still another one. */
-    private static boolean isOfAnotherTime(Turn turn, Lead goal) {
+    private static boolean awaitsRestoredData(StepContext step, Lead goal) {
         return goal.restored().isPresent()
-                && !turn.server
+                && !step.server
                         .data()
                         .flatMap(DataDirectory.Present::restoredBy)
                         .equals(goal.restored());
     }
 
-    private static void takeRestored(Turn turn, OperationId restore) {
-        if (turn.server.isUp()) {
-            turn.serve(turn.stop());
-        } else if (turn.server.directory().isEmpty()) {
-            turn.serve(new ServerWork.Inspect());
-        } else if (turn.mayTry()) {
-            turn.serve(new ServerWork.TakeRestored(restore));
+    private static void takeRestored(StepContext step, OperationId restore) {
+        if (step.server.isUp()) {
+            step.begin(step.stop());
+        } else if (step.server.directory().isEmpty()) {
+            step.begin(new ServerWork.Inspect());
+        } else if (step.mayTry()) {
+            step.begin(new ServerWork.TakeRestored(restore));
         }
     }
 
-    private static boolean isRunningStandby(Turn turn) {
-        var seen = turn.server.seen();
-        return !turn.server.mayWrite()
+    private static boolean isRunningStandby(StepContext step) {
+        var seen = step.server.lastPoll();
+        return !step.server.mayWrite()
                 || (seen.state() == ServerState.RUNNING
                         && seen.role()
                                 .filter(role -> role == ServerRole.STANDBY)
                                 .isPresent());
     }
 
-    private static void asPrimary(Turn turn, Lead goal) {
-        showTimelineInControl(turn);
+    private static void asPrimary(StepContext step, Lead goal) {
+        checkpointNewTimeline(step);
         // It may have been promoted by hand before it had the required WAL.
-        if (!turn.hasAuthorityFor(goal.epoch())
-                && lacksWal(goal, turn.server.seen().position())) {
-            turn.blockedBy("cannot become primary: missing WAL up to "
+        if (!step.mayWriteIn(goal.epoch())
+                && lacksWal(goal, step.server.lastPoll().position())) {
+            step.blockedBy("cannot become primary: missing WAL up to "
                     + goal.notBefore().orElseThrow());
             return;
         }
-        if (!LeaseKeeping.isHeldFor(turn, goal)) {
+        if (!LeaseRules.isHeldFor(step, goal)) {
             return;
         }
-        PersistentState.keepsNothing(turn);
-        Acknowledgements.pursue(turn, goal);
-        if (!turn.server.converged() && turn.duty.isIdle() && turn.mayTry()) {
-            turn.serve(new ServerWork.Converge());
+        PersistedStateUpdater.clearKeptWal(step);
+        SyncStandbyRules.pursue(step, goal);
+        if (!step.server.converged() && step.work.isIdle() && step.mayTry()) {
+            step.begin(new ServerWork.Converge());
         }
-        if (Singing.awaitsFirstWrite(turn).isEmpty()) {
-            Publishing.pursue(turn);
+        if (Heartbeat.awaitsFirstWrite(step).isEmpty()) {
+            DiscardPublication.pursue(step);
         }
     }
 
@@ -128,41 +128,41 @@ final class Leading {
      * After a promotion pg_control names the old timeline until the next checkpoint, which takes PostgreSQL minutes. A
      * pg_rewind that reads it meanwhile finds nothing to do. Writes do not wait for this checkpoint.
      */
-    private static void showTimelineInControl(Turn turn) {
-        var written = turn.server.seen().timeline();
-        var shown = turn.server.data().map(DataDirectory.Present::checkpointTimeline);
+    private static void checkpointNewTimeline(StepContext step) {
+        var written = step.server.lastPoll().timeline();
+        var shown = step.server.data().map(DataDirectory.Present::checkpointTimeline);
         var behind = written.isPresent()
                 && shown.filter(timeline -> timeline.compareTo(written.get()) < 0)
                         .isPresent();
         // The checkpointer releases the commits that wait for a lost standby, and reloads nothing during an immediate
         // checkpoint.
         var mayGoOnAlone = behind
-                && Singing.awaitsFirstWrite(turn).isPresent()
-                && !SyncPolicy.of(turn.config.settings()).strict();
+                && Heartbeat.awaitsFirstWrite(step).isPresent()
+                && !SyncPolicy.of(step.config.settings()).strict();
         if (behind
                 && !mayGoOnAlone
-                && turn.duty.isIdle()
-                && turn.duty.side().isEmpty()
-                && RepairProgress.beginCheck(turn, CHECKPOINT_AGAIN)) {
-            turn.serve(new ServerWork.Checkpoint());
+                && step.work.isIdle()
+                && step.work.background().isEmpty()
+                && RejoinProgress.beginCheck(step, CHECKPOINT_AGAIN)) {
+            step.begin(new ServerWork.Checkpoint());
         }
     }
 
-    private static void asStandby(Turn turn, Lead goal) {
-        var position = turn.server.seen().position().or(turn.server.seen()::replayed);
+    private static void asStandby(StepContext step, Lead goal) {
+        var position = step.server.lastPoll().position().or(step.server.lastPoll()::replayed);
         if (lacksWal(goal, position)) {
-            turn.blockedBy("waiting for WAL up to %s before promotion; received: %s"
+            step.blockedBy("waiting for WAL up to %s before promotion; received: %s"
                     .formatted(
                             goal.notBefore().orElseThrow(),
                             position.map(Lsn::toString).orElse("none")));
-        } else if (ServerErrors.needRestart(turn.server.seen())) {
-            turn.serve(turn.stop());
-        } else if (ReplayGate.isPassed(turn, goal)
-                && LeaseKeeping.isHeldFor(turn, goal)
-                && Acknowledgements.areReady(turn, goal)
-                && turn.mayTry()
-                && turn.isGuarded()) {
-            turn.serve(new ServerWork.Promote(turn.timings().promotion(), goal.timeline()));
+        } else if (ServerErrors.needRestart(step.server.lastPoll())) {
+            step.begin(step.stop());
+        } else if (ReplayGate.isPassed(step, goal)
+                && LeaseRules.isHeldFor(step, goal)
+                && SyncStandbyRules.mayAcceptWrites(step, goal)
+                && step.mayTry()
+                && step.isGuarded()) {
+            step.begin(new ServerWork.Promote(step.timings().promotion(), goal.timeline()));
         }
     }
 
@@ -173,45 +173,45 @@ final class Leading {
                 .isPresent();
     }
 
-    private static void fromDown(Turn turn, Lead goal) {
-        if (!AgentDecider.describe(turn)) {
+    private static void fromStopped(StepContext step, Lead goal) {
+        if (!AgentDecider.inspectStopped(step)) {
             return;
         }
-        switch (turn.server.directory().orElseThrow()) {
-            case DataDirectory.Absent() -> initialize(turn, goal, "there is no data directory");
-            case DataDirectory.Unusable(var why) -> initialize(turn, goal, "the data directory is incomplete: " + why);
-            case DataDirectory.Present whole -> start(turn, goal, whole);
+        switch (step.server.directory().orElseThrow()) {
+            case DataDirectory.Absent() -> initialize(step, goal, "there is no data directory");
+            case DataDirectory.Unusable(var why) -> initialize(step, goal, "the data directory is incomplete: " + why);
+            case DataDirectory.Present whole -> start(step, goal, whole);
         }
     }
 
-    private static void initialize(Turn turn, Lead goal, String lack) {
+    private static void initialize(StepContext step, Lead goal, String lack) {
         if (!goal.mayInitialize()) {
-            turn.blockedBy(lack);
-        } else if (LeaseKeeping.isHeldFor(turn, goal) && turn.mayTry()) {
-            turn.serve(new ServerWork.Initialize());
+            step.blockedBy(lack);
+        } else if (LeaseRules.isHeldFor(step, goal) && step.mayTry()) {
+            step.begin(new ServerWork.Initialize());
         }
     }
 
-    private static void start(Turn turn, Lead goal, DataDirectory.Present whole) {
-        if (awaitsWord(turn) || !turn.mayTry()) {
+    private static void start(StepContext step, Lead goal, DataDirectory.Present whole) {
+        if (awaitsDecision(step) || !step.mayTry()) {
             return;
         }
-        var end = turn.server.endOfWal();
-        if (WalIntegrity.isLossAccepted(turn, goal) || succeedsItsSuccessor(goal, whole)) {
+        var end = step.server.endOfWal();
+        if (WalIntegrity.isLossAccepted(step, goal) || succeedsItsSuccessor(goal, whole)) {
             // A promotion begins a new timeline, to which the standbys can be rewound.
-            turn.serve(new ServerWork.StartAlone());
+            step.begin(new ServerWork.StartAlone());
         } else if ((whole.standby() || end.isPresent()) && lacksWal(goal, end)) {
-            turn.blockedBy("cannot become primary: missing WAL up to "
+            step.blockedBy("cannot become primary: missing WAL up to "
                     + goal.notBefore().orElseThrow());
-        } else if ((whole.standby() || WalIntegrity.mayStartPrimary(turn, goal, false))
-                && LeaseKeeping.isHeldFor(turn, goal)) {
+        } else if ((whole.standby() || WalIntegrity.mayStartPrimary(step, goal, false))
+                && LeaseRules.isHeldFor(step, goal)) {
             if (whole.standby()) {
-                turn.serve(new ServerWork.StartAlone());
-            } else if (Acknowledgements.areReady(turn, goal)
-                    && turn.isGuarded()
-                    && LeaseKeeping.isAffirmed(turn, goal)
-                    && WalIntegrity.mayStartPrimary(turn, goal, true)) {
-                turn.serve(new ServerWork.StartPrimary());
+                step.begin(new ServerWork.StartAlone());
+            } else if (SyncStandbyRules.mayAcceptWrites(step, goal)
+                    && step.isGuarded()
+                    && LeaseRules.isAffirmed(step, goal)
+                    && WalIntegrity.mayStartPrimary(step, goal, true)) {
+                step.begin(new ServerWork.StartPrimary());
             }
         }
     }
@@ -231,14 +231,14 @@ final class Leading {
      * After a crash the orchestrator may know a standby that has all WAL and is faster than crash recovery. The leader
      * key is kept meanwhile. Without a connected orchestrator there is no wait.
      */
-    private static boolean awaitsWord(Turn turn) {
-        var waits = turn.server.crashed()
-                && !turn.server.bidden()
-                && !Errands.isRestarting(turn)
-                && !turn.channels.isEmpty()
-                && !turn.isDue(turn.server.sinceNanos() + WORD_PATIENCE.toNanos());
+    private static boolean awaitsDecision(StepContext step) {
+        var waits = step.server.crashed()
+                && !step.server.reassigned()
+                && !TaskQueue.isRestarting(step)
+                && !step.channels.isEmpty()
+                && !step.isDue(step.server.sinceNanos() + DECISION_TIMEOUT.toNanos());
         if (waits) {
-            turn.blockedBy(
+            step.blockedBy(
                     "PostgreSQL exited unexpectedly; waiting for the orchestrator to choose restart or failover");
         }
         return waits;

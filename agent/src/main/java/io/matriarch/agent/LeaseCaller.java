@@ -7,8 +7,8 @@ import java.time.Duration;
 /** Makes the calls to etcd, with timeouts that let several renewals fit into one lease. */
 public final class LeaseCaller {
 
-    private static final Duration LEAST = Duration.ofMillis(400);
-    private static final Duration MOST = Duration.ofSeconds(2);
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(400);
+    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(2);
 
     private final LeaderLease lease;
 
@@ -18,18 +18,18 @@ public final class LeaseCaller {
 
     /** Makes the call, in the calling thread. */
     LeaseAnswer call(LeaseCall call, LeaseTimings timings) {
-        var patience = patience(call, timings);
+        var timeout = timeout(call, timings);
         return switch (call) {
             case LeaseCall.Acquire(var epoch, var claim) ->
-                new LeaseAnswer.Acquired(lease.acquire(epoch, claim, timings.ttl(), patience));
+                new LeaseAnswer.Acquired(lease.acquire(epoch, claim, timings.ttl(), timeout));
             case LeaseCall.RecordStandbys(var handle, var next, var seen) ->
-                new LeaseAnswer.Recorded(lease.recordStandbys(handle, next, seen, patience));
+                new LeaseAnswer.Recorded(lease.recordStandbys(handle, next, seen, timeout));
             case LeaseCall.RecordLag(var handle, var ahead) ->
-                new LeaseAnswer.LagRecorded(lease.recordLag(handle, ahead, patience));
-            case LeaseCall.Resume(var handle) -> new LeaseAnswer.Renewed(lease.resume(handle, patience));
-            case LeaseCall.Renew(var handle) -> new LeaseAnswer.Renewed(lease.renew(handle, patience));
-            case LeaseCall.Affirm(var handle) -> new LeaseAnswer.Renewed(lease.affirm(handle, patience));
-            case LeaseCall.Release(var handle) -> new LeaseAnswer.Released(lease.release(handle, patience));
+                new LeaseAnswer.LagRecorded(lease.recordLag(handle, ahead, timeout));
+            case LeaseCall.Resume(var handle) -> new LeaseAnswer.Renewed(lease.resume(handle, timeout));
+            case LeaseCall.Renew(var handle) -> new LeaseAnswer.Renewed(lease.renew(handle, timeout));
+            case LeaseCall.Affirm(var handle) -> new LeaseAnswer.Renewed(lease.affirm(handle, timeout));
+            case LeaseCall.Release(var handle) -> new LeaseAnswer.Released(lease.release(handle, timeout));
         };
     }
 
@@ -37,14 +37,14 @@ public final class LeaseCaller {
      * The timeout of that call. Calls by which a primary keeps its role get twice the usual time, so that a slow etcd
      * does not demote it.
      */
-    public static Duration patience(LeaseCall call, LeaseTimings timings) {
+    public static Duration timeout(LeaseCall call, LeaseTimings timings) {
         var changesRole = call instanceof LeaseCall.Acquire || call instanceof LeaseCall.Release;
-        return patience(timings).multipliedBy(changesRole ? 1 : 2);
+        return timeout(timings).multipliedBy(changesRole ? 1 : 2);
     }
 
     /** The usual time for one call. */
-    public static Duration patience(LeaseTimings timings) {
-        var patience = timings.renewEvery();
-        return patience.compareTo(LEAST) < 0 ? LEAST : patience.compareTo(MOST) > 0 ? MOST : patience;
+    public static Duration timeout(LeaseTimings timings) {
+        var timeout = timings.renewEvery();
+        return timeout.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout;
     }
 }

@@ -15,9 +15,9 @@ final class LoginWatch implements AutoCloseable {
     private final LoginProbe probe;
     private final Thread thread;
 
-    LoginWatch(Home home, Ticker ticker, Around around, Consumer<Input> inputs) {
+    LoginWatch(Home home, Ticker ticker, SideFeatures sideFeatures, Consumer<Input> inputs) {
         probe = new LoginProbe(
-                home, ticker, around.sidecars().access(), around.troubles().of(Condition.Code.LOGIN_FAILING));
+                home, ticker, sideFeatures.sidecars().access(), sideFeatures.conditions().of(Condition.Code.LOGIN_FAILING));
         thread = Thread.ofVirtual()
                 .name("login probe")
                 .start(() -> probe.run(
@@ -28,13 +28,13 @@ final class LoginWatch implements AutoCloseable {
     /** Called after each step of the agent. */
     void consider(AgentState state) {
         var server = state.server();
-        if (server.shouldAcceptLogins(state.duty()) && !state.config().keepsHandsOff()) {
-            var applied = server.seen().isWritable()
+        if (server.shouldAcceptLogins(state.work()) && !state.config().keepsHandsOff()) {
+            var applied = server.lastPoll().isWritable()
                     && server.converged()
-                    && state.duty().isIdle()
-                    && !state.duty().reconfigure();
+                    && state.work().isIdle()
+                    && !state.work().reconfigure();
             probe.watch(new LoginProbe.Server(
-                    state.config(), server.sinceNanos(), server.seen().state() == ServerState.RUNNING, applied));
+                    state.config(), server.sinceNanos(), server.lastPoll().state() == ServerState.RUNNING, applied));
         } else {
             probe.suspend();
         }

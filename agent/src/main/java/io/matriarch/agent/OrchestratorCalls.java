@@ -39,7 +39,7 @@ final class OrchestratorCalls implements Orchestrator {
     }
 
     /** Takes the replies out of the orchestrators' messages. */
-    void hear(Input input) {
+    void receive(Input input) {
         if (input instanceof Input.Received(var _, ToAgent.Replied(var number, var reply))) {
             Optional.ofNullable(waiting.get(number)).ifPresent(call -> call.complete(reply));
         }

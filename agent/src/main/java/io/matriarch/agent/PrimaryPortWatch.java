@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.login.internal.LoginProbe;
-import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.agent.sidecar.Conditions;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.HostProbe;
@@ -25,21 +25,21 @@ final class PrimaryPortWatch implements AutoCloseable {
 
     private record Target(InstanceId primary, NodeAddress address, int port, AgentConfig config) {}
 
-    private final Troubles troubles;
+    private final Conditions conditions;
     private final Thread thread;
     private volatile Optional<Target> target = Optional.empty();
 
-    PrimaryPortWatch(Troubles troubles, Pause pause) {
-        this.troubles = troubles;
+    PrimaryPortWatch(Conditions conditions, Pause pause) {
+        this.conditions = conditions;
         thread = Thread.ofVirtual().name("primary port").start(() -> run(pause));
     }
 
     /** Called after each step of the agent. */
     void consider(AgentState state) {
-        target = state.pledge().assignment().orElse(null) instanceof Assignment.Follow follow
+        target = state.persisted().assignment().orElse(null) instanceof Assignment.Follow follow
                         && follow.leaderReady()
                         && follow.relay().isEmpty()
-                        && ServerNews.streams(state.server().seen())
+                        && ServerViewUpdater.streams(state.server().lastPoll())
                 ? Optional.of(new Target(follow.leader(), follow.leaderAddress(), follow.leaderPort(), state.config()))
                 : Optional.empty();
     }
@@ -56,7 +56,7 @@ final class PrimaryPortWatch implements AutoCloseable {
                         .filter(PrimaryPortWatch::isClosed)
                         .filter(this::isCurrent);
                 failures = closed.isPresent() ? Math.min(failures + 1, FAILURES_TO_REPORT) : 0;
-                troubles.report(
+                conditions.report(
                         SUBJECT,
                         failures < FAILURES_TO_REPORT ? Optional.empty() : closed.map(PrimaryPortWatch::condition));
             }

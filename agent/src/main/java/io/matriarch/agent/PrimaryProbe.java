@@ -18,71 +18,71 @@ import java.util.Optional;
  */
 record PrimaryProbe(Optional<Long> underWay, Optional<HostProbe> last, long notBefore, SiteLink site) {
 
-    private static final Duration SOONEST_LOOK = Duration.ofMillis(100);
+    private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(100);
 
     static PrimaryProbe none(long now) {
         return new PrimaryProbe(Optional.empty(), Optional.empty(), now, SiteLink.NONE);
     }
 
-    static void siteChanged(Turn turn, SiteLink next) {
-        turn.probe = new PrimaryProbe(turn.probe.underWay, turn.probe.last, turn.probe.notBefore, next);
+    static void siteChanged(StepContext step, SiteLink next) {
+        step.probe = new PrimaryProbe(step.probe.underWay, step.probe.last, step.probe.notBefore, next);
     }
 
-    static void pursue(Turn turn) {
-        var primary = primary(turn).filter(_ -> untilOverdue(turn).isEmpty());
+    static void pursue(StepContext step) {
+        var primary = primary(step).filter(_ -> untilOverdue(step).isEmpty());
         if (primary.isEmpty()) {
-            turn.probe = new PrimaryProbe(Optional.empty(), Optional.empty(), turn.now, turn.probe.site);
-        } else if (turn.probe.underWay().isEmpty() && turn.isDue(turn.probe.notBefore())) {
-            var id = turn.nextId();
-            turn.probe = new PrimaryProbe(Optional.of(id), turn.probe.last(), turn.now, turn.probe.site);
-            turn.act(new Action.Probe(
+            step.probe = new PrimaryProbe(Optional.empty(), Optional.empty(), step.now, step.probe.site);
+        } else if (step.probe.underWay().isEmpty() && step.isDue(step.probe.notBefore())) {
+            var id = step.nextId();
+            step.probe = new PrimaryProbe(Optional.of(id), step.probe.last(), step.now, step.probe.site);
+            step.act(new Action.Probe(
                     id,
                     primary.get().leaderAddress(),
                     primary.get().leaderPort(),
-                    turn.timings().probe()));
+                    step.timings().probe()));
         }
     }
 
-    static void ended(Turn turn, Input.Probed probed) {
-        if (turn.probe.underWay().equals(Optional.of(probed.id()))) {
-            var next = awaitsReturn(turn, probed)
-                    ? turn.now
-                    : turn.in(turn.timings().probe());
-            turn.probe = new PrimaryProbe(Optional.empty(), probed.result(), next, turn.probe.site);
+    static void ended(StepContext step, Input.Probed probed) {
+        if (step.probe.underWay().equals(Optional.of(probed.id()))) {
+            var next = awaitsReturn(step, probed)
+                    ? step.now
+                    : step.in(step.timings().probe());
+            step.probe = new PrimaryProbe(Optional.empty(), probed.result(), next, step.probe.site);
         }
     }
 
     /** A primary that returns within {@code pg_failover_delay} has to be seen before that ends, so these probes have no pause. */
-    private static boolean awaitsReturn(Turn turn, Input.Probed probed) {
+    private static boolean awaitsReturn(StepContext step, Input.Probed probed) {
         return probed.result().map(HostProbe::result).equals(Optional.of(HostProbe.Result.NO_ANSWER))
-                && FailoverDelay.of(turn.config.settings()).isPositive();
+                && FailoverDelay.of(step.config.settings()).isPositive();
     }
 
     /** {@code usual}, or less if a heartbeat of the primary is overdue before that. */
-    static Duration lookWithin(Turn turn, Duration usual) {
-        return primary(turn)
-                .flatMap(_ -> untilOverdue(turn))
-                .map(left -> left.compareTo(SOONEST_LOOK) < 0 ? SOONEST_LOOK : left)
+    static Duration pollWithin(StepContext step, Duration usual) {
+        return primary(step)
+                .flatMap(_ -> untilOverdue(step))
+                .map(left -> left.compareTo(MIN_POLL_INTERVAL) < 0 ? MIN_POLL_INTERVAL : left)
                 .filter(left -> left.compareTo(usual) < 0)
                 .orElse(usual);
     }
 
-    private static Optional<Follow> primary(Turn turn) {
-        return turn.pledge.assignment().orElse(null) instanceof Follow follow
+    private static Optional<Follow> primary(StepContext step) {
+        return step.persisted.assignment().orElse(null) instanceof Follow follow
                         && follow.leaderReady()
                         && (follow.nameEpoch().isPresent() || follow.relay().isEmpty())
-                        && !Member.isNostream(turn.config.instance(), turn.config.members())
-                        && turn.server.isUp()
-                        && !turn.server.mayWrite()
+                        && !Member.isNostream(step.config.instance(), step.config.members())
+                        && step.server.isUp()
+                        && !step.server.mayWrite()
                 ? Optional.of(follow)
                 : Optional.empty();
     }
 
     /** How long after the last observation the next message is overdue; empty when it is already, or the standby does not stream. */
-    private static Optional<Duration> untilOverdue(Turn turn) {
-        var overdue = Duration.ofMillis(turn.timings().standbySilence().toMillis() * 3 / 4);
-        return turn.server
-                .seen()
+    private static Optional<Duration> untilOverdue(StepContext step) {
+        var overdue = Duration.ofMillis(step.timings().standbySilence().toMillis() * 3 / 4);
+        return step.server
+                .lastPoll()
                 .upstream()
                 .filter(PostgresReport.Upstream::streaming)
                 .map(upstream -> overdue.minus(upstream.silence().orElse(Duration.ZERO)))

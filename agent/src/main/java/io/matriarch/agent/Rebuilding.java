@@ -30,47 +30,47 @@ record Rebuilding(
     private static final Duration COMPARE_AGAIN = Duration.ofSeconds(10);
 
     /** With the pauses after failures, about a minute. */
-    private static final int MOST_QUESTIONS = 7;
+    private static final int MAX_ATTEMPTS = 7;
 
     /** The next step towards {@code work}, a rewind or clone of the stopped server. */
-    static void begin(Turn turn, ServerWork work, Upstream upstream) {
-        var discard = discard(turn);
+    static void begin(StepContext step, ServerWork work, Upstream upstream) {
+        var discard = discard(step);
         if (discard.isEmpty()) {
             return;
         }
         var wal = discard.get().wal();
-        if (!Errands.isReinitializing(turn)
+        if (!TaskQueue.isReinitializing(step)
                 && wal.filter(DiscardedWal::beyondDecision).isPresent()) {
-            PersistentState.recorded(turn, describe(turn, Rebuild.Method.KEEP, upstream, discard.get()));
-            RepairProgress.reset(turn);
-            set(turn, NONE);
+            PersistedStateUpdater.recorded(step, describe(step, Rebuild.Method.KEEP, upstream, discard.get()));
+            RejoinProgress.reset(step);
+            set(step, NONE);
             return;
         }
         // Where pg_rewind cannot help, the rewind only quarantines the WAL, and a clone follows.
         var rewinds = work instanceof ServerWork.Rewind
-                && turn.repair.fit().filter(Fit.Diverged.class::isInstance).isPresent();
+                && step.rejoin.compatibility().filter(Fit.Diverged.class::isInstance).isPresent();
         var next = describe(
-                turn,
+                step,
                 rewinds ? Rebuild.Method.REWIND : Rebuild.Method.CLONE,
                 work instanceof ServerWork.Clone clone ? clone.source() : upstream,
                 discard.get());
-        if (turn.server
+        if (step.server
                 .storage()
                 .rebuild()
                 .recorded
                 .filter(last -> isRetry(last, next))
                 .isEmpty()) {
-            PersistentState.recorded(turn, next);
-            set(turn, new Rebuilding(discard, Optional.of(next), false, 0));
+            PersistedStateUpdater.recorded(step, next);
+            set(step, new Rebuilding(discard, Optional.of(next), false, 0));
         }
-        if (turn.saved.storage().equals(turn.pledge.storage())) {
+        if (step.saved.storage().equals(step.persisted.storage())) {
             var mustQuarantine =
-                    Errands.isReinitializing(turn) && !turn.server.storage().rebuild().quarantined;
-            turn.serve(wal.filter(_ -> mustQuarantine)
+                    TaskQueue.isReinitializing(step) && !step.server.storage().rebuild().quarantined;
+            step.begin(wal.filter(_ -> mustQuarantine)
                     .<ServerWork>map(ServerWork.QuarantineWal::new)
                     .orElse(work));
-        } else if (!turn.hasCome(turn.watch.saveNotBefore())) {
-            turn.blockedBy("cannot write the agent state file (state.json)");
+        } else if (!step.hasCome(step.reporting.saveNotBefore())) {
+            step.blockedBy("cannot write the agent state file (state.json)");
         }
     }
 
@@ -79,54 +79,54 @@ record Rebuilding(
                 && last.wal().map(DiscardedWal::from).equals(next.wal().map(DiscardedWal::from));
     }
 
-    private static Optional<WalStorage.Discard.Known> discard(Turn turn) {
-        if (turn.server.directory().isEmpty()) {
-            turn.serve(new ServerWork.Inspect());
+    private static Optional<WalStorage.Discard.Known> discard(StepContext step) {
+        if (step.server.directory().isEmpty()) {
+            step.begin(new ServerWork.Inspect());
             return Optional.empty();
         }
-        var known = switch (turn.server.directory().get()) {
+        var known = switch (step.server.directory().get()) {
             case DataDirectory.Absent _ ->
                 Optional.of(new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
             case DataDirectory.Unusable _ ->
                 Optional.of(new WalStorage.Discard.Known(
                         Optional.empty(), Optional.of("the old directory is moved aside and kept")));
             case DataDirectory.Present _
-            when Following.hasReplacedSystem(turn) ->
+            when Following.hasReplacedSystem(step) ->
                 Optional.of(new WalStorage.Discard.Known(
                         Optional.empty(), Optional.of("the restore has given up all data of that version")));
-            case DataDirectory.Present _ -> turn.server.storage().rebuild().discard;
+            case DataDirectory.Present _ -> step.server.storage().rebuild().discard;
         };
         if (known.isEmpty()) {
-            assessment(turn).ifPresent(turn::serve);
+            assessment(step).ifPresent(step::begin);
         }
         return known;
     }
 
-    private static Optional<ServerWork> assessment(Turn turn) {
+    private static Optional<ServerWork> assessment(StepContext step) {
         var grounds = new DiscardRule.Grounds(
-                turn.pledge.history(), turn.pledge.stored().lastLeader(), Errands.isReinitializing(turn));
-        return source(turn).map(upstream -> new ServerWork.AssessDiscard(upstream, grounds));
+                step.persisted.history(), step.persisted.stored().lastLeader(), TaskQueue.isReinitializing(step));
+        return source(step).map(upstream -> new ServerWork.AssessDiscard(upstream, grounds));
     }
 
     /**
      * The server that a rewind or clone is compared with. A cascading standby's own upstream may not have followed the
      * primary yet.
      */
-    static Optional<Upstream> source(Turn turn) {
-        return turn.pledge.assignment().orElse(null) instanceof Assignment.Follow follow
-                ? Optional.of(AgentDecider.upstreamOf(follow.directly()))
-                : AgentDecider.upstream(turn);
+    static Optional<Upstream> source(StepContext step) {
+        return step.persisted.assignment().orElse(null) instanceof Assignment.Follow follow
+                ? Optional.of(AgentDecider.upstreamOf(follow.streamingFromPrimary()))
+                : AgentDecider.upstream(step);
     }
 
     /** The result counts only if the assignment is still the one that it was asked for. */
-    static void assessed(Turn turn, ServerWork work, WalStorage.Discard.Known discard) {
-        assessment(turn)
+    static void assessed(StepContext step, ServerWork work, WalStorage.Discard.Known discard) {
+        assessment(step)
                 .filter(work::equals)
                 .ifPresent(_ -> set(
-                        turn,
+                        step,
                         new Rebuilding(
-                                Optional.of(unlessBegun(turn, discard)),
-                                turn.server.storage().rebuild().recorded,
+                                Optional.of(unlessBegun(step, discard)),
+                                step.server.storage().rebuild().recorded,
                                 false,
                                 0)));
     }
@@ -135,8 +135,8 @@ record Rebuilding(
      * A failed rewind leaves a directory that looks like a primary's. Its commits are still those that the decision has
      * discarded.
      */
-    private static WalStorage.Discard.Known unlessBegun(Turn turn, WalStorage.Discard.Known discard) {
-        var begun = turn.pledge.stored().rebuilds().reversed().stream()
+    private static WalStorage.Discard.Known unlessBegun(StepContext step, WalStorage.Discard.Known discard) {
+        var begun = step.persisted.stored().rebuilds().reversed().stream()
                 .findFirst()
                 .flatMap(Rebuild::wal)
                 .filter(last -> !last.beyondDecision() && last.commits().isPresent());
@@ -151,44 +151,44 @@ record Rebuilding(
     }
 
     /** An upstream that no agent runs any more never publishes. In the end the member keeps its data, and serves reads again. */
-    static boolean waitsForUpstream(Turn turn, ServerWork work, DiscardedWal wal) {
-        var running = turn.server.storage().rebuild();
-        if (running.unpublished >= MOST_QUESTIONS) {
-            assessed(turn, work, new WalStorage.Discard.Known(Optional.of(wal), Optional.empty()));
+    static boolean waitsForUpstream(StepContext step, ServerWork work, DiscardedWal wal) {
+        var running = step.server.storage().rebuild();
+        if (running.unpublished >= MAX_ATTEMPTS) {
+            assessed(step, work, new WalStorage.Discard.Known(Optional.of(wal), Optional.empty()));
             return false;
         }
-        set(turn, new Rebuilding(Optional.empty(), running.recorded, false, running.unpublished + 1));
+        set(step, new Rebuilding(Optional.empty(), running.recorded, false, running.unpublished + 1));
         return true;
     }
 
     private static Rebuild describe(
-            Turn turn, Rebuild.Method method, Upstream source, WalStorage.Discard.Known discard) {
-        var wal = turn.pledge.stored().kept().or(discard::wal);
+            StepContext step, Rebuild.Method method, Upstream source, WalStorage.Discard.Known discard) {
+        var wal = step.persisted.stored().kept().or(discard::wal);
         return new Rebuild(
-                Long.toHexString(turn.now),
+                Long.toHexString(step.now),
                 method,
-                turn.pledge.accepted(),
+                step.persisted.accepted(),
                 source.instance(),
-                reason(turn, discard),
+                reason(step, discard),
                 wal,
                 discard.unreadable());
     }
 
-    private static String reason(Turn turn, WalStorage.Discard.Known discard) {
-        if (Errands.isReinitializing(turn)) {
+    private static String reason(StepContext step, WalStorage.Discard.Known discard) {
+        if (TaskQueue.isReinitializing(step)) {
             return "reinit was requested";
         }
-        return switch (turn.server.directory().orElseThrow()) {
+        return switch (step.server.directory().orElseThrow()) {
             case DataDirectory.Absent _ -> "there is no data directory";
             case DataDirectory.Unusable(var why) -> "the data directory is unusable: " + why;
             case DataDirectory.Present _
-            when Following.hasReplacedSystem(turn) -> "the cluster was restored to another major version";
+            when Following.hasReplacedSystem(step) -> "the cluster was restored to another major version";
             case DataDirectory.Present _ when discard.unreadable().isPresent() -> "its WAL is damaged";
-            case DataDirectory.Present _ when turn.repair.fit().orElse(null) instanceof Fit.WalRemoved(var why) -> why;
+            case DataDirectory.Present _ when step.rejoin.compatibility().orElse(null) instanceof Fit.WalRemoved(var why) -> why;
             case DataDirectory.Present _ ->
-                WalIntegrity.damage(turn)
+                WalIntegrity.damage(step)
                         .map(WalDamage::cause)
-                        .or(() -> turn.repair.why().filter(_ -> turn.repair.mustClone()))
+                        .or(() -> step.rejoin.why().filter(_ -> step.rejoin.mustClone()))
                         .orElse(
                                 discard.wal().isPresent()
                                         ? "its timeline has diverged"
@@ -196,30 +196,30 @@ record Rebuilding(
         };
     }
 
-    static void ended(Turn turn, ServerWork work, boolean done) {
+    static void ended(StepContext step, ServerWork work, boolean done) {
         if (work instanceof ServerWork.Rewind || work instanceof ServerWork.Clone) {
             set(
-                    turn,
+                    step,
                     done
                             ? NONE
                             : new Rebuilding(
-                                    Optional.empty(), turn.server.storage().rebuild().recorded, false, 0));
+                                    Optional.empty(), step.server.storage().rebuild().recorded, false, 0));
         }
         if (done && work instanceof ServerWork.QuarantineWal) {
-            var running = turn.server.storage().rebuild();
-            set(turn, new Rebuilding(running.discard, running.recorded, true, 0));
+            var running = step.server.storage().rebuild();
+            set(step, new Rebuilding(running.discard, running.recorded, true, 0));
         }
         if (done && work instanceof ServerWork.Clone) {
-            PersistentState.cloned(turn);
+            PersistedStateUpdater.cloned(step);
         }
         if (done && work instanceof ServerWork.DeleteData) {
-            PersistentState.dataDeleted(turn);
+            PersistedStateUpdater.dataDeleted(step);
         }
         if (done
                 && (work instanceof ServerWork.Clone
                         || work instanceof ServerWork.DeleteData
                         || work instanceof ServerWork.TakeRestored)) {
-            PersistentState.keepsNothing(turn);
+            PersistedStateUpdater.clearKeptWal(step);
         }
     }
 
@@ -228,18 +228,18 @@ record Rebuilding(
      *
      * @return false if it is free to follow {@code leader}
      */
-    static boolean keeps(Turn turn, boolean leaderReady, Upstream leader) {
-        if (turn.pledge.stored().kept().isEmpty()) {
+    static boolean keepsWal(StepContext step, boolean leaderReady, Upstream leader) {
+        if (step.persisted.stored().kept().isEmpty()) {
             return false;
         }
-        var fit = turn.repair.fit().orElse(null);
+        var fit = step.rejoin.compatibility().orElse(null);
         // The upstream of a standby cluster may be behind for a while, or on a fork that it will leave.
         var mayCatchUp =
-                turn.pledge.history().filter(RecordedHistory::followsUpstream).isPresent();
+                step.persisted.history().filter(RecordedHistory::followsUpstream).isPresent();
         var hasCaughtUp = mayCatchUp
                 && (fit instanceof Fit.InArchive
                         || (fit instanceof Fit.Diverged(var fork, var _)
-                                && !turn.pledge
+                                && !step.persisted
                                         .stored()
                                         .kept()
                                         .orElseThrow()
@@ -247,30 +247,30 @@ record Rebuilding(
                                         .isAtLeast(fork)));
         if (fit instanceof Fit.CanStream
                 || hasCaughtUp
-                || turn.server.directory().orElse(null) instanceof DataDirectory.Absent) {
-            PersistentState.keepsNothing(turn);
+                || step.server.directory().orElse(null) instanceof DataDirectory.Absent) {
+            PersistedStateUpdater.clearKeptWal(step);
             return false;
         }
-        turn.blockedBy("it keeps WAL that the primary lacks");
+        step.blockedBy("it keeps WAL that the primary lacks");
         var isUndecided = mayCatchUp
                 || fit == null
                 || fit instanceof Fit.Unknown
                 || fit instanceof Fit.Untold
                 || fit instanceof Fit.Ahead;
-        if (!turn.server.isUp()) {
-            if (AgentDecider.describe(turn) && turn.mayTry()) {
-                turn.serve(new ServerWork.StartAlone());
+        if (!step.server.isUp()) {
+            if (AgentDecider.inspectStopped(step) && step.mayTry()) {
+                step.begin(new ServerWork.StartAlone());
             }
         } else if (leaderReady
                 && isUndecided
-                && turn.duty.side().isEmpty()
-                && RepairProgress.beginCheck(turn, COMPARE_AGAIN)) {
-            turn.serve(new ServerWork.CheckFit(leader));
+                && step.work.background().isEmpty()
+                && RejoinProgress.beginCheck(step, COMPARE_AGAIN)) {
+            step.begin(new ServerWork.CheckFit(leader));
         }
         return true;
     }
 
-    private static void set(Turn turn, Rebuilding next) {
-        ServerNews.storageChanged(turn, turn.server.storage().withRebuild(next));
+    private static void set(StepContext step, Rebuilding next) {
+        ServerViewUpdater.storageChanged(step, step.server.storage().withRebuild(next));
     }
 }

@@ -26,96 +26,96 @@ record ReplayGate(
     private static final Duration EXAMINE_AGAIN = Duration.ofSeconds(3);
 
     /** Whether the running standby may be promoted; otherwise the next step towards that is taken. */
-    static boolean isPassed(Turn turn, Assignment.Lead goal) {
-        var seen = turn.server.seen();
-        var known = turn.server
+    static boolean isPassed(StepContext step, Assignment.Lead goal) {
+        var seen = step.server.lastPoll();
+        var known = step.server
                 .storage()
                 .gate()
                 .or(() -> goal.notBefore()
                         .or(seen::position)
                         .flatMap(target -> seen.replayed()
                                 .map(replayed -> new ReplayGate(
-                                        target, replayed, false, Optional.empty(), Optional.empty(), turn.now))));
+                                        target, replayed, false, Optional.empty(), Optional.empty(), step.now))));
         if (known.isEmpty()) {
-            turn.blockedBy("waiting for PostgreSQL to report its WAL position before promotion");
+            step.blockedBy("waiting for PostgreSQL to report its WAL position before promotion");
             return false;
         }
         var gate = known.get();
-        set(turn, gate);
+        set(step, gate);
         if (gate.replayed.isAtLeast(gate.target)) {
             return true;
         }
-        turn.blockedBy("waiting for WAL replay to reach %s before promotion".formatted(gate.target));
-        if (!turn.mayTry()) {
+        step.blockedBy("waiting for WAL replay to reach %s before promotion".formatted(gate.target));
+        if (!step.mayTry()) {
             return false;
         }
         if (gate.waitsForWal
                 && gate.examinedNanos
-                        .map(last -> turn.isDue(last + EXAMINE_AGAIN.toNanos()))
+                        .map(last -> step.isDue(last + EXAMINE_AGAIN.toNanos()))
                         .orElse(true)) {
-            turn.serve(new ServerWork.RepairWal(
-                    Optional.of(gate.replayed), Optional.of(gate.target), WalIntegrity.others(turn)));
-        } else if (turn.isDue(gate.notBefore)) {
-            turn.serve(new ServerWork.AwaitReplay(gate.target));
+            step.begin(new ServerWork.RepairWal(
+                    Optional.of(gate.replayed), Optional.of(gate.target), WalIntegrity.others(step)));
+        } else if (step.isDue(gate.notBefore)) {
+            step.begin(new ServerWork.AwaitReplay(gate.target));
         }
         return false;
     }
 
-    static void awaited(Turn turn, WalStorage.Replay replay) {
+    static void awaited(StepContext step, WalStorage.Replay replay) {
         var pause = replay.position().isEmpty()
-                        || turn.server.storage().wal().damage().isPresent()
+                        || step.server.storage().wal().damage().isPresent()
                 ? EXAMINE_AGAIN
                 : WITHOUT_PROGRESS;
-        turn.server
+        step.server
                 .storage()
                 .gate()
                 .ifPresent(gate -> set(
-                        turn,
+                        step,
                         replay.position()
                                 .filter(position -> !gate.replayed.isAtLeast(position))
                                 .map(position -> new ReplayGate(
                                         gate.target,
                                         position,
                                         replay.waitsForWal(),
-                                        Optional.of(turn.now),
+                                        Optional.of(step.now),
                                         Optional.empty(),
-                                        turn.now))
+                                        step.now))
                                 .orElseGet(() -> new ReplayGate(
                                         gate.target,
                                         gate.replayed,
                                         replay.waitsForWal(),
                                         gate.advancedNanos,
                                         gate.examinedNanos,
-                                        turn.in(pause)))));
+                                        step.in(pause)))));
     }
 
-    static void checked(Turn turn, ServerWork work, WalStorage.Check check) {
-        turn.server
+    static void checked(StepContext step, ServerWork work, WalStorage.Check check) {
+        step.server
                 .storage()
                 .gate()
                 .filter(_ -> work instanceof ServerWork.RepairWal)
                 .ifPresent(gate -> {
                     var target = check instanceof WalStorage.Check.EndsInRecord(var end) ? end : gate.target;
                     set(
-                            turn,
+                            step,
                             new ReplayGate(
-                                    target, gate.replayed, false, gate.advancedNanos, Optional.of(turn.now), turn.now));
+                                    target, gate.replayed, false, gate.advancedNanos, Optional.of(step.now), step.now));
                 });
     }
 
     /** Whether replay has advanced within the time that a promotion may take. */
-    static boolean advances(Turn turn) {
-        return !turn.server.seen().isWritable()
-                && turn.server
+    static boolean advances(StepContext step) {
+        return !step.server.lastPoll().isWritable()
+                && step.server
                         .storage()
                         .gate()
                         .flatMap(ReplayGate::advancedNanos)
                         .filter(last ->
-                                !turn.isDue(last + turn.timings().promotion().toNanos()))
+                                !step.isDue(last + step.timings().promotion().toNanos()))
                         .isPresent();
     }
 
-    private static void set(Turn turn, ReplayGate next) {
-        ServerNews.storageChanged(turn, turn.server.storage().with(next));
+    private static void set(StepContext step, ReplayGate next) {
+        ServerViewUpdater.storageChanged(step, step.server.storage().with(next));
     }
 }

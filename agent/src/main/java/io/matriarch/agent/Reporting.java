@@ -1,14 +1,14 @@
 package io.matriarch.agent;
 
 import io.matriarch.agent.postgres.ServerErrors;
-import io.matriarch.agent.Duty.Busy;
-import io.matriarch.agent.Watch.Wanted;
+import io.matriarch.agent.RunningWork.Entry;
+import io.matriarch.agent.ReportingState.Wanted;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerLog;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.AgentReport.Activity;
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -24,310 +24,310 @@ import java.util.Optional;
 final class Reporting {
 
     /** For a server that may write. Only a poll notices the exit of one that this agent has not started. */
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration POLL = Duration.ofMillis(250);
 
     /** For a streaming standby without tasks. */
-    private static final Duration LOOK_AT_STANDBY = Duration.ofMillis(500);
+    private static final Duration POLL_STANDBY = Duration.ofMillis(500);
 
     /**
      * While the old primary is being demoted, so that the successor knows its position when it is told to promote. The
      * old primary stops some time before that assignment.
      */
-    private static final Duration LOOK_AT_HANDOVER = Duration.ofMillis(40);
+    private static final Duration POLL_IN_SWITCHOVER = Duration.ofMillis(40);
 
-    private static final Duration LOOK_IN_TRANSITION = Duration.ofMillis(20);
-    private static final Duration LOOK_FOR_WAL = Duration.ofMillis(10);
+    private static final Duration POLL_IN_TRANSITION = Duration.ofMillis(20);
+    private static final Duration POLL_FOR_WAL = Duration.ofMillis(10);
 
     /** A promotion reports its own end, and each poll takes processor time that waiting clients need. */
-    private static final Duration LOOK_BEFORE_WRITES = Duration.ofMillis(100);
+    private static final Duration POLL_BEFORE_WRITES = Duration.ofMillis(100);
 
-    private static final Duration LOOK_AT_STOPPED = Duration.ofSeconds(1);
+    private static final Duration POLL_STOPPED = Duration.ofSeconds(1);
     /** A poll that has not returned by then is taken as lost; its own timeout is far shorter. */
-    private static final Duration LOOK_LIMIT = Duration.ofSeconds(5);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration TELL = Duration.ofMillis(500);
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
 
     /**
      * The least number of reports that a standby sends within the silence after which its agent counts as unreachable.
      */
-    private static final int TOLD_IN_SILENCE = 2;
+    private static final int REPORTS_PER_SILENCE = 2;
 
-    private static final Duration LEAST_PUBLISH = Duration.ofSeconds(1);
-    private static final Duration MOST_PUBLISH = Duration.ofSeconds(3);
+    private static final Duration MIN_PUBLISH_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MAX_PUBLISH_INTERVAL = Duration.ofSeconds(3);
 
     /** How long a report waits for a poll that is under way. */
     private static final Duration LEEWAY = Duration.ofMillis(100);
 
     /** A query may hold up replay on purpose for half a minute (max_standby_streaming_delay). */
-    private static final Duration STANDS_STILL = Duration.ofSeconds(40);
+    private static final Duration REPLAY_STALLED_AFTER = Duration.ofSeconds(40);
 
     private static final Duration SAVE_RETRY = Duration.ofMillis(500);
 
     private Reporting() {}
 
     /** A2: writes the agent state file whenever its content has changed. */
-    static void save(Turn turn) {
-        PersistentState.copyLease(turn);
-        var due = turn.watch.saving().isEmpty() && !turn.saved.equals(turn.pledge);
-        if (due && turn.isDue(turn.watch.saveNotBefore())) {
-            var id = turn.nextId();
-            turn.watch = turn.watch.saving(id, turn.pledge, turn.now);
-            turn.act(new Action.Save(id, turn.pledge));
+    static void save(StepContext step) {
+        PersistedStateUpdater.copyLease(step);
+        var due = step.reporting.saving().isEmpty() && !step.saved.equals(step.persisted);
+        if (due && step.isDue(step.reporting.saveNotBefore())) {
+            var id = step.nextId();
+            step.reporting = step.reporting.saving(id, step.persisted, step.now);
+            step.act(new Action.Save(id, step.persisted));
         }
     }
 
-    static void saved(Turn turn, Input.Saved saved) {
-        turn.watch.saving().filter(saving -> saving.id() == saved.id()).ifPresent(saving -> {
-            turn.watch = turn.watch.saved(saved.onDisk() ? turn.now : turn.in(SAVE_RETRY));
+    static void saved(StepContext step, Input.Saved saved) {
+        step.reporting.saving().filter(saving -> saving.id() == saved.id()).ifPresent(saving -> {
+            step.reporting = step.reporting.saved(saved.onDisk() ? step.now : step.in(SAVE_RETRY));
             if (saved.onDisk()) {
-                turn.saved = saving.pledge();
+                step.saved = saving.persisted();
             } else {
-                turn.blockedBy("cannot write the agent state file (state.json)");
+                step.blockedBy("cannot write the agent state file (state.json)");
             }
         });
     }
 
     /** The step of an agent that was woken only to poll. */
-    static Step look(AgentState state, long now) {
+    static Step onlyPoll(AgentState state, long now) {
         var id = state.lastId() + 1;
         return new Step(
-                state.looking(id, now),
-                List.of(new Action.Observe(id)),
-                state.quiet().untilNanos());
+                state.polling(id, now),
+                List.of(new Action.Poll(id)),
+                state.idle().untilNanos());
     }
 
     /** An orchestrator has asked for a report, which is to show the server as it is from now on. */
-    static void requested(Turn turn) {
-        turn.watch = turn.watch.want();
+    static void requested(StepContext step) {
+        step.reporting = step.reporting.requested();
         // A poll under way is not replaced: while the server hangs, none would ever end.
-        turn.lookNow |= turn.watch.observing().isEmpty();
+        step.pollNow |= step.reporting.pollId().isEmpty();
     }
 
     /** The server is polled in this step, even if a poll is under way. */
-    static void pollNow(Turn turn) {
-        turn.lookNow = true;
+    static void pollNow(StepContext step) {
+        step.pollNow = true;
     }
 
-    static void observed(Turn turn, Input.Observed observed) {
-        if (turn.watch.observing().filter(id -> id == observed.id()).isEmpty()) {
+    static void polled(StepContext step, Input.Polled polled) {
+        if (step.reporting.pollId().filter(id -> id == polled.id()).isEmpty()) {
             return;
         }
-        turn.watch = turn.watch.looked();
-        turn.seen = true;
-        var outdated = observed.id() < turn.server.trustFrom();
-        turn.lookNow |= outdated || turn.watch.wanted() == Wanted.AFTER_THE_NEXT_LOOK;
+        step.reporting = step.reporting.polled();
+        step.polled = true;
+        var outdated = polled.id() < step.server.firstValidPoll();
+        step.pollNow |= outdated || step.reporting.wanted() == Wanted.AFTER_THE_NEXT_POLL;
         if (!outdated) {
-            ServerNews.observed(turn, observed.report());
+            ServerViewUpdater.observed(step, polled.report());
         }
     }
 
-    static void publishEnded(Turn turn, boolean reachedEtcd) {
-        turn.watch = turn.watch.withUnheard(reachedEtcd ? Optional.empty() : Optional.of(turn.now));
+    static void publishEnded(StepContext step, boolean reachedEtcd) {
+        step.reporting = step.reporting.withPublishFailsSince(reachedEtcd ? Optional.empty() : Optional.of(step.now));
     }
 
-    static void sidecarsChecked(Turn turn, List<Condition> conditions) {
-        turn.conditions = conditions;
+    static void sidecarsChecked(StepContext step, List<Condition> conditions) {
+        step.conditions = conditions;
     }
 
-    static void observe(Turn turn) {
-        var watch = turn.watch;
-        var stuck = turn.isDue(watch.observedNanos() + LOOK_LIMIT.toNanos());
-        var idle = watch.observing().isEmpty() || stuck;
+    static void poll(StepContext step) {
+        var watch = step.reporting;
+        var stuck = step.isDue(watch.polledNanos() + POLL_TIMEOUT.toNanos());
+        var idle = watch.pollId().isEmpty() || stuck;
         var due = idle
-                && isObservable(turn)
-                && turn.isLookDue(watch.observedNanos() + interval(turn).toNanos());
-        if (due || (turn.lookNow && isObservable(turn))) {
-            var id = turn.nextId();
-            turn.watch = turn.watch.looking(id, turn.now);
-            turn.lookBegins();
-            turn.act(new Action.Observe(id));
+                && isObservable(step)
+                && step.isPollDue(watch.polledNanos() + interval(step).toNanos());
+        if (due || (step.pollNow && isObservable(step))) {
+            var id = step.nextId();
+            step.reporting = step.reporting.polling(id, step.now);
+            step.pollBegins();
+            step.act(new Action.Poll(id));
         }
     }
 
     /** While the server is down, processes that belong to work on its files must not be mistaken for it. */
-    private static boolean isObservable(Turn turn) {
-        return switch (turn.server.presence()) {
-            case UNSEEN -> false;
-            case DOWN -> turn.duty.isIdle();
+    private static boolean isObservable(StepContext step) {
+        return switch (step.server.presence()) {
+            case UNCHECKED -> false;
+            case DOWN -> step.work.isIdle();
             case UP -> true;
         };
     }
 
     /** From the beginning of one poll to that of the next. */
-    static Duration interval(Turn turn) {
-        if (!turn.server.isUp() || turn.isFrozen()) {
-            return LOOK_AT_STOPPED;
+    static Duration interval(StepContext step) {
+        if (!step.server.isUp() || step.isFrozen()) {
+            return POLL_STOPPED;
         }
-        var settled = turn.server.seen().state() == ServerState.RUNNING;
-        var goal = turn.pledge.assignment();
+        var settled = step.server.lastPoll().state() == ServerState.RUNNING;
+        var goal = step.persisted.assignment();
         if (goal.isPresent()
                 && goal.get() instanceof Assignment.Lead lead
                 && lead.upstream().isEmpty()
-                && !turn.server.seen().isWritable()
+                && !step.server.lastPoll().isWritable()
                 && settled) {
-            return Leading.lacksWal(lead, turn.server.seen().position()) ? LOOK_FOR_WAL : LOOK_BEFORE_WRITES;
+            return Leading.lacksWal(lead, step.server.lastPoll().position()) ? POLL_FOR_WAL : POLL_BEFORE_WRITES;
         }
-        if (!settled || turn.duty.isAt(ServerWork.Follow.class)) {
-            return LOOK_IN_TRANSITION;
+        if (!settled || step.work.isRunning(ServerWork.Follow.class)) {
+            return POLL_IN_TRANSITION;
         }
-        if (!streamsOnly(turn)) {
-            return LOOK;
+        if (!streamsOnly(step)) {
+            return POLL;
         }
-        return isAwaitingLeader(turn) ? LOOK_AT_HANDOVER : PrimaryProbe.lookWithin(turn, LOOK_AT_STANDBY);
+        return isAwaitingLeader(step) ? POLL_IN_SWITCHOVER : PrimaryProbe.pollWithin(step, POLL_STANDBY);
     }
 
-    private static boolean isAwaitingLeader(Turn turn) {
-        var goal = turn.pledge.assignment();
+    private static boolean isAwaitingLeader(StepContext step) {
+        var goal = step.persisted.assignment();
         return goal.isPresent() && goal.get() instanceof Assignment.Follow follow && !follow.leaderReady();
     }
 
     /** Whether it is a streaming standby without tasks. */
-    private static boolean streamsOnly(Turn turn) {
-        var upstream = turn.server.seen().upstream();
-        return turn.server.isUp()
-                && !turn.server.mayWrite()
-                && turn.errands.isEmpty()
+    private static boolean streamsOnly(StepContext step) {
+        var upstream = step.server.lastPoll().upstream();
+        return step.server.isUp()
+                && !step.server.mayWrite()
+                && step.tasks.isEmpty()
                 && upstream.isPresent()
                 && upstream.get().streaming();
     }
 
-    static void report(Turn turn) {
-        var report = build(turn);
-        var told = turn.watch.told();
-        var changed = told.isEmpty() || !report.saysTheSameAs(told.get());
-        var asked = turn.watch.wanted() != Wanted.NO && turn.watch.observing().isEmpty();
-        var telling = changed || asked || isTimeToTell(turn);
+    static void report(StepContext step) {
+        var report = build(step);
+        var told = step.reporting.lastReport();
+        var changed = told.isEmpty() || !report.differsOnlyInNumbers(told.get());
+        var asked = step.reporting.wanted() != Wanted.NO && step.reporting.pollId().isEmpty();
+        var telling = changed || asked || isReportDue(step);
         if (telling) {
-            turn.watch = turn.watch.telling(report, turn.now);
-            turn.wakeBy(turn.now + tellEveryNanos(turn));
-            turn.act(new Action.Tell(report));
+            step.reporting = step.reporting.reported(report, step.now);
+            step.wakeBy(step.now + reportIntervalNanos(step));
+            step.act(new Action.Report(report));
         }
-        if (changed || isTimeToPublish(turn)) {
-            turn.watch = turn.watch.withPublishedNanos(turn.now);
-            turn.wakeBy(turn.now + publishEvery(turn));
-            turn.act(new Action.Publish(report, LeaseKeeping.valid(turn)));
+        if (changed || isTimeToPublish(step)) {
+            step.reporting = step.reporting.withPublishedNanos(step.now);
+            step.wakeBy(step.now + publishEvery(step));
+            step.act(new Action.Publish(report, LeaseRules.valid(step)));
         }
     }
 
     /** A report follows a poll, so that it is as fresh as possible. The agent is not woken only to report early. */
-    private static boolean isTimeToTell(Turn turn) {
-        var told = turn.watch.toldNanos();
-        var every = tellEveryNanos(turn);
-        return turn.watch.observing().isPresent()
-                ? turn.isDue(told + every + LEEWAY.toNanos())
-                : turn.isDueBeforeTheNextLook(told + every);
+    private static boolean isReportDue(StepContext step) {
+        var told = step.reporting.reportedNanos();
+        var every = reportIntervalNanos(step);
+        return step.reporting.pollId().isPresent()
+                ? step.isDue(told + every + LEEWAY.toNanos())
+                : step.isDueBeforeNextPoll(told + every);
     }
 
     /** In nanoseconds, because it runs in every step and {@code Duration} divides with {@code BigDecimal}. */
-    private static long tellEveryNanos(Turn turn) {
-        var often = TELL.toNanos();
-        return streamsOnly(turn) ? Math.max(often, turn.timings().silence().toNanos() / TOLD_IN_SILENCE) : often;
+    private static long reportIntervalNanos(StepContext step) {
+        var often = REPORT_INTERVAL.toNanos();
+        return streamsOnly(step) ? Math.max(often, step.timings().silence().toNanos() / REPORTS_PER_SILENCE) : often;
     }
 
     /** A member's key in etcd lives as long as the lease, and is written several times within that. */
-    private static boolean isTimeToPublish(Turn turn) {
-        return turn.isDueBeforeTheNextLook(turn.watch.publishedNanos() + publishEvery(turn));
+    private static boolean isTimeToPublish(StepContext step) {
+        return step.isDueBeforeNextPoll(step.reporting.publishedNanos() + publishEvery(step));
     }
 
-    private static long publishEvery(Turn turn) {
-        var quarter = turn.config.lease().ttl().toNanos() / 4;
-        return Math.clamp(quarter, LEAST_PUBLISH.toNanos(), MOST_PUBLISH.toNanos());
+    private static long publishEvery(StepContext step) {
+        var quarter = step.config.lease().ttl().toNanos() / 4;
+        return Math.clamp(quarter, MIN_PUBLISH_INTERVAL.toNanos(), MAX_PUBLISH_INTERVAL.toNanos());
     }
 
-    private static AgentReport build(Turn turn) {
-        var postgres = postgres(turn);
-        var activity = turn.duty
-                .count()
-                .or(turn.duty::busy)
-                .or(turn.duty::side)
+    private static AgentReport build(StepContext step) {
+        var postgres = postgres(step);
+        var activity = step.work
+                .syncChange()
+                .or(step.work::main)
+                .or(step.work::background)
                 .flatMap(busy ->
-                        activity(busy, turn.config.settings().inside().origin().isPresent()))
-                .or(() -> ofRepository(turn));
-        var conditions = HandsOff.told(turn, activity.isPresent());
+                        activity(busy, step.config.settings().databaseSettings().origin().isPresent()))
+                .or(() -> ofRepository(step));
+        var conditions = HandsOff.reportedConditions(step, activity.isPresent());
         return new AgentReport(
-                turn.watch.sequence() + 1,
-                turn.config.instance(),
-                turn.saved.accepted(),
+                step.reporting.sequence() + 1,
+                step.config.instance(),
+                step.saved.accepted(),
                 postgres,
-                turn.authorityFor(),
-                turn.authorityLeft(),
+                step.heldEpoch(),
+                step.timeToDeadline(),
                 activity,
-                outcomes(turn),
-                turn.obstacle(),
-                hasKeptPledge(turn, postgres) ? Optional.of(turn.saved.accepted()) : Optional.empty(),
-                ailment(turn),
-                conditions.stream().map(Condition::trouble).toList(),
-                Failsafe.told(turn),
-                turn.archive.seen(),
-                turn.probe.last(),
-                Singing.awaitsFirstWrite(turn),
+                outcomes(step),
+                step.obstacle(),
+                isDetachedInEpoch(step, postgres) ? Optional.of(step.saved.accepted()) : Optional.empty(),
+                healthCondition(step),
+                conditions.stream().map(Condition::legacyText).toList(),
+                Failsafe.reported(step),
+                step.archive.seen(),
+                step.probe.last(),
+                Heartbeat.awaitsFirstWrite(step),
                 Optional.empty(),
                 new StorageReport(
-                                WalIntegrity.damage(turn),
-                                turn.pledge.stored().kept(),
-                                ReplayGate.advances(turn),
-                                turn.saved.stored().rebuilds(),
-                                turn.archive.integrity().unlessEmpty(),
-                                turn.saved.stored().lastLeader())
+                                WalIntegrity.damage(step),
+                                step.persisted.stored().kept(),
+                                ReplayGate.advances(step),
+                                step.saved.stored().rebuilds(),
+                                step.archive.integrity().unlessEmpty(),
+                                step.saved.stored().lastLeader())
                         .unlessEmpty(),
-                SiteLink.report(turn),
+                SiteLink.report(step),
                 Optional.empty(),
-                Optional.of(true).filter(_ -> WriteDeadline.mayRunAsOnlyMember(turn)),
+                Optional.of(true).filter(_ -> WriteDeadline.mayRunAsOnlyMember(step)),
                 Optional.of(conditions).filter(all -> !all.isEmpty()),
-                Optional.of(turn.acknowledging.lag().lagging()).filter(all -> !all.isEmpty()));
+                Optional.of(step.sync.lag().lagging()).filter(all -> !all.isEmpty()));
     }
 
-    private static Optional<Activity> ofRepository(Turn turn) {
-        return turn.archive.job().map(ordered -> activity(ordered.job().word(), ordered.progress()));
+    private static Optional<Activity> ofRepository(StepContext step) {
+        return step.archive.job().map(ordered -> activity(ordered.job().word(), ordered.progress()));
     }
 
     /** The most serious health condition of the server. */
-    static Optional<Ailment> ailment(Turn turn) {
-        var standsStill = turn.server.isUp()
-                && turn.server.seen().replayed().isPresent()
-                && turn.config.delay().isEmpty()
-                && turn.isDue(turn.server.appliedNanos() + STANDS_STILL.toNanos());
+    static Optional<HealthCondition> healthCondition(StepContext step) {
+        var standsStill = step.server.isUp()
+                && step.server.lastPoll().replayed().isPresent()
+                && step.config.delay().isEmpty()
+                && step.isDue(step.server.appliedNanos() + REPLAY_STALLED_AFTER.toNanos());
         if (standsStill) {
-            return Optional.of(Ailment.REPLAY_STANDS_STILL);
+            return Optional.of(HealthCondition.REPLAY_STANDS_STILL);
         }
-        var shortage = Shortages.of(turn.server.seen());
-        return Singing.ailment(turn)
-                .or(() -> shortage.filter(Shortages::stopsWrites))
-                .or(() -> RpoGuard.ailment(turn).filter(Ailment.COMMITS_HELD::equals))
-                .or(() -> turn.isWithoutLease() ? Optional.of(Ailment.WITHOUT_ETCD) : Optional.empty())
-                .or(() -> couldNotLead(turn) ? Optional.of(Ailment.OUT_OF_REACH_OF_ETCD) : Optional.empty())
+        var shortage = ResourceChecks.of(step.server.lastPoll());
+        return Heartbeat.healthCondition(step)
+                .or(() -> shortage.filter(ResourceChecks::stopsWrites))
+                .or(() -> RpoGuard.healthCondition(step).filter(HealthCondition.COMMITS_HELD::equals))
+                .or(() -> step.isWithoutLease() ? Optional.of(HealthCondition.WITHOUT_ETCD) : Optional.empty())
+                .or(() -> isCutOffFromEtcd(step) ? Optional.of(HealthCondition.OUT_OF_REACH_OF_ETCD) : Optional.empty())
                 .or(() -> shortage)
-                .or(() -> RpoGuard.ailment(turn));
+                .or(() -> RpoGuard.healthCondition(step));
     }
 
     /**
      * Whether publishing to etcd has failed for longer than a lease lasts. A standby leader counts too, because it goes
      * on without the key.
      */
-    private static boolean couldNotLead(Turn turn) {
-        var unheard = turn.watch.unheard();
+    private static boolean isCutOffFromEtcd(StepContext step) {
+        var unheard = step.reporting.publishFailsSince();
         return unheard.isPresent()
-                && (!turn.isToLead() || StandbyLeading.isTo(turn))
-                && turn.isDue(unheard.get() + turn.config.lease().ttl().toNanos());
+                && (!step.isToLead() || StandbyLeading.isAssigned(step))
+                && step.isDue(unheard.get() + step.config.lease().ttl().toNanos());
     }
 
     /**
      * Whether the server receives no more WAL in the saved epoch. Reported only together with its position, which then
      * includes all that it has acknowledged. A primary's position still grows.
      */
-    private static boolean hasKeptPledge(Turn turn, PostgresReport postgres) {
-        var isCutOff = turn.server.isUp() && turn.server.detached() && !turn.server.mayWrite();
-        var takesNothing = turn.server.isDown() || isCutOff;
+    private static boolean isDetachedInEpoch(StepContext step, PostgresReport postgres) {
+        var isCutOff = step.server.isUp() && step.server.detached() && !step.server.mayWrite();
+        var takesNothing = step.server.isDown() || isCutOff;
         return takesNothing
-                && turn.isPledged()
-                && (turn.duty.isIdle() || turn.duty.isAt(ServerWork.RepairWal.class))
+                && step.isEpochPersisted()
+                && (step.work.isIdle() || step.work.isRunning(ServerWork.RepairWal.class))
                 && postgres.position().isPresent();
     }
 
     /** A failure may be reported before it is on disk, because the disk may be its cause. */
-    private static List<Outcome> outcomes(Turn turn) {
-        var saved = turn.saved.outcomes();
-        var all = turn.pledge.outcomes();
+    private static List<Outcome> outcomes(StepContext step) {
+        var saved = step.saved.outcomes();
+        var all = step.persisted.outcomes();
         return saved.equals(all)
                 ? saved
                 : all.stream()
@@ -335,7 +335,7 @@ final class Reporting {
                         .toList();
     }
 
-    private static Optional<Activity> activity(Busy busy, boolean isRestored) {
+    private static Optional<Activity> activity(Entry busy, boolean isRestored) {
         var what = switch (busy.work()) {
             case ServerWork.Initialize _ -> Optional.of(isRestored ? "restore" : "initdb");
             case ServerWork.FindEndOfWal _ -> Optional.of(Activity.FINDING_END_OF_WAL);
@@ -370,39 +370,39 @@ final class Reporting {
                 progress.flatMap(Progress::recovered));
     }
 
-    private static PostgresReport postgres(Turn turn) {
-        var server = turn.server;
-        var report = server.isUp() ? running(turn, server.seen()) : stopped(turn, stateOfStopped(turn));
+    private static PostgresReport postgres(StepContext step) {
+        var server = step.server;
+        var report = server.isUp() ? running(step, server.lastPoll()) : stopped(step, stateOfStopped(step));
         return server.crashed()
                 ? server.crashCause().map(report::crashedBecause).orElse(report)
                 : report;
     }
 
-    private static PostgresReport running(Turn turn, PostgresReport seen) {
-        var ending = turn.server.doomed() || turn.duty.isStopping();
-        var starting = seen.state() == ServerState.UNKNOWN && turn.duty.isStarting();
+    private static PostgresReport running(StepContext step, PostgresReport seen) {
+        var ending = step.server.mustKill() || step.work.isStopping();
+        var starting = seen.state() == ServerState.UNKNOWN && step.work.isStarting();
         var state = ending ? ServerState.STOPPING : starting ? ServerState.STARTING : seen.state();
         if (state == seen.state() && seen.system().isPresent()) {
             return seen;
         }
         return seen.with()
                 .state(state)
-                .system(seen.system().or(() -> turn.server.data().map(DataDirectory.Present::system)))
+                .system(seen.system().or(() -> step.server.data().map(DataDirectory.Present::system)))
                 .build();
     }
 
-    private static ServerState stateOfStopped(Turn turn) {
-        var server = turn.server;
-        if (turn.duty.isAt(ServerWork.Initialize.class)) {
+    private static ServerState stateOfStopped(StepContext step) {
+        var server = step.server;
+        if (step.work.isRunning(ServerWork.Initialize.class)) {
             return ServerState.INITIALIZING;
         }
-        if (turn.duty.isAt(ServerWork.Clone.class)) {
+        if (step.work.isRunning(ServerWork.Clone.class)) {
             return ServerState.CLONING;
         }
-        if (turn.duty.isAt(ServerWork.Rewind.class)) {
+        if (step.work.isRunning(ServerWork.Rewind.class)) {
             return ServerState.REWINDING;
         }
-        if (server.endWanted() && !server.endSought()) {
+        if (server.needsEndOfWal() && !server.endOfWalSearched()) {
             // The orchestrator must not decide before the end of the WAL is known.
             return ServerState.STOPPING;
         }
@@ -416,30 +416,30 @@ final class Reporting {
         }
         return server.isDown() && server.directory().isPresent()
                 ? ServerState.STOPPED
-                : server.seen().state();
+                : server.lastPoll().state();
     }
 
-    private static PostgresReport stopped(Turn turn, ServerState state) {
-        var data = turn.server.data();
+    private static PostgresReport stopped(StepContext step, ServerState state) {
+        var data = step.server.data();
         return new PostgresReport(
                         state,
                         data.filter(DataDirectory.Present::standby).map(_ -> ServerRole.STANDBY),
                         data.map(DataDirectory.Present::system),
                         data.map(DataDirectory.Present::timeline),
-                        turn.server.endOfWal(),
+                        step.server.endOfWal(),
                         Optional.empty(),
                         Optional.empty(),
                         List.of(),
                         data.map(DataDirectory.Present::version),
-                        turn.server.crashed()
+                        step.server.crashed()
                                 ? Optional.of("PostgreSQL exited unexpectedly"
-                                        + turn.server
-                                                .seen()
+                                        + step.server
+                                                .lastPoll()
                                                 .failure()
                                                 .filter(ServerErrors::isQuoted)
                                                 .map(": %s"::formatted)
                                                 .orElse(""))
                                 : Optional.empty())
-                .withSupplies(turn.server.seen().supplies().disks());
+                .withSupplies(step.server.lastPoll().supplies().disks());
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.agent;
 
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class RpoGuard {
 
     /** How long etcd may take before commits are held. */
-    private static final Duration RECORD_PATIENCE = Duration.ofMillis(100);
+    private static final Duration RECORD_TIMEOUT = Duration.ofMillis(100);
 
     private static final Duration RECORD_AGAIN = Duration.ofMillis(100);
     private static final Duration HOLD_AGAIN = Duration.ofMillis(250);
@@ -30,50 +30,50 @@ final class RpoGuard {
     private RpoGuard() {}
 
     /** Checks the lag after each observation of the server, and brings the record in etcd up to date. */
-    static void check(Turn turn) {
-        if (!applies(turn)) {
-            turn.lag = ReplicationLag.unknown(turn.now);
+    static void check(StepContext step) {
+        if (!applies(step)) {
+            step.lag = ReplicationLag.unknown(step.now);
             return;
         }
-        var server = turn.server.seen();
+        var server = step.server.lastPoll();
         if (!server.isWritable()) {
             return;
         }
-        if (server.position().isPresent() && (turn.seen || turn.lag.measured().isEmpty())) {
-            var standbys = standbys(turn);
+        if (server.position().isPresent() && (step.polled || step.lag.measured().isEmpty())) {
+            var standbys = standbys(step);
             var flushed = server.standbys().stream()
                     .filter(link -> standbys.stream().anyMatch(id -> StandbyName.isOf(id, link.applicationName())))
                     .map(StandbyLink::flushed)
                     .flatMap(Optional::stream)
                     .reduce(Lsn::max);
-            turn.lag = turn.lag.checked(
+            step.lag = step.lag.checked(
                     ReplicationLag.Check.after(
-                            turn.lag.measured(),
+                            step.lag.measured(),
                             server.position().get(),
                             flushed,
-                            turn.config.settings().rpoBytes()),
-                    turn.now);
+                            step.config.settings().rpoBytes()),
+                    step.now);
         }
-        var wanted = turn.lag.toRecord();
+        var wanted = step.lag.toRecord();
         if (wanted.isPresent()
-                && !wanted.equals(turn.lag.recorded())
-                && turn.isDue(turn.lag.recordNotBefore())
-                && LeaseKeeping.recordLag(turn, wanted.get())) {
-            turn.lag = turn.lag.recorded(Optional.empty(), turn.now, turn.now);
+                && !wanted.equals(step.lag.recorded())
+                && step.isDue(step.lag.recordNotBefore())
+                && LeaseRules.recordLag(step, wanted.get())) {
+            step.lag = step.lag.recorded(Optional.empty(), step.now, step.now);
         }
     }
 
-    static void answered(Turn turn, LeaseCall call, boolean confirmed) {
+    static void answered(StepContext step, LeaseCall call, boolean confirmed) {
         if (call instanceof LeaseCall.RecordLag(var _, var ahead)) {
-            turn.lag = confirmed
-                    ? turn.lag.recorded(Optional.of(ahead), turn.now, turn.now)
-                    : turn.lag.recorded(Optional.empty(), turn.now, turn.in(RECORD_AGAIN));
+            step.lag = confirmed
+                    ? step.lag.recorded(Optional.of(ahead), step.now, step.now)
+                    : step.lag.recorded(Optional.empty(), step.now, step.in(RECORD_AGAIN));
         }
     }
 
     /** The key may come from an etcd that was emptied or restored, and lacks the record. */
-    static void keyAcquired(Turn turn) {
-        turn.lag = turn.lag.recorded(Optional.empty(), turn.now, turn.now);
+    static void keyAcquired(StepContext step) {
+        step.lag = step.lag.recorded(Optional.empty(), step.now, step.now);
     }
 
     /**
@@ -81,58 +81,58 @@ final class RpoGuard {
      *
      * @return whether commits have to be held
      */
-    static boolean hold(Turn turn) {
-        if (!isOverdue(turn)) {
+    static boolean hold(StepContext step) {
+        if (!isOverdue(step)) {
             return false;
         }
-        var anyStandby = new StandbySet(1, standbys(turn));
-        if (!turn.acknowledging.counts(Epoch.NONE, anyStandby)
-                && turn.duty.mayCount()
-                && turn.isDue(turn.lag.holdNotBefore())) {
-            turn.lag = turn.lag.holdAgain(turn.in(HOLD_AGAIN));
-            turn.serve(new ServerWork.Count(Epoch.NONE, anyStandby, false));
+        var anyStandby = new StandbySet(1, standbys(step));
+        if (!step.sync.isApplied(Epoch.NONE, anyStandby)
+                && step.work.mayChangeSync()
+                && step.isDue(step.lag.holdNotBefore())) {
+            step.lag = step.lag.holdAgain(step.in(HOLD_AGAIN));
+            step.begin(new ServerWork.Count(Epoch.NONE, anyStandby, false));
         }
         return true;
     }
 
-    static Optional<Ailment> ailment(Turn turn) {
-        if (!turn.server.seen().isWritable()) {
+    static Optional<HealthCondition> healthCondition(StepContext step) {
+        if (!step.server.lastPoll().isWritable()) {
             return Optional.empty();
         }
-        if (isOverdue(turn)) {
-            return Optional.of(Ailment.COMMITS_HELD);
+        if (isOverdue(step)) {
+            return Optional.of(HealthCondition.COMMITS_HELD);
         }
-        return Optional.of(Ailment.LAG_ON_RECORD).filter(_ -> turn.lag.isOnRecord());
+        return Optional.of(HealthCondition.LAG_ON_RECORD).filter(_ -> step.lag.isOnRecord());
     }
 
-    private static boolean isOverdue(Turn turn) {
-        return turn.lag
+    private static boolean isOverdue(StepContext step) {
+        return step.lag
                 .exposedSince()
-                .filter(since -> turn.isDue(since + RECORD_PATIENCE.toNanos()))
+                .filter(since -> step.isDue(since + RECORD_TIMEOUT.toNanos()))
                 .isPresent();
     }
 
     /** Without a promotable standby there is no failover to bound. */
-    private static boolean applies(Turn turn) {
-        return turn.pledge.assignment().orElse(null) instanceof Lead lead
+    private static boolean applies(StepContext step) {
+        return step.persisted.assignment().orElse(null) instanceof Lead lead
                 && lead.quorum().isEmpty()
                 && lead.upstream().isEmpty()
-                && !standbys(turn).isEmpty();
+                && !standbys(step).isEmpty();
     }
 
     /** The promotable standbys; one that is cascaded also by the standby that it streams from, which is all that the primary sees of it. */
-    private static SortedSet<InstanceId> standbys(Turn turn) {
+    private static SortedSet<InstanceId> standbys(StepContext step) {
         var standbys = new TreeSet<InstanceId>();
-        for (Member member : turn.config.members()) {
-            if (member.mayLead()
+        for (Member member : step.config.members()) {
+            if (member.mayBePromoted()
                     && !member.patroni().nofailover()
                     && !member.status().equals(Optional.of(MemberStatus.SORTS_DIFFERENTLY))
-                    && !member.instance().equals(turn.config.instance())) {
+                    && !member.instance().equals(step.config.instance())) {
                 standbys.add(member.instance());
                 member.patroni().replicatefrom().ifPresent(standbys::add);
             }
         }
-        standbys.remove(turn.config.instance());
+        standbys.remove(step.config.instance());
         return standbys;
     }
 }

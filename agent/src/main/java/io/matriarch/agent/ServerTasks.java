@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tracks the work under way on the server ({@link Duty}) and hands each result to the owners of the state that it changes. Work
- * begins in {@link Turn#serve} and {@link Turn#kill}.
+ * Tracks the work under way on the server ({@link RunningWork}) and hands each result to the owners of the state that it changes. Work
+ * begins in {@link StepContext#begin} and {@link StepContext#kill}.
  */
 final class ServerTasks {
 
@@ -19,138 +19,138 @@ final class ServerTasks {
 
     private ServerTasks() {}
 
-    static void began(Turn turn, long id, ServerWork work) {
-        turn.duty = turn.duty.begin(id, work);
+    static void began(StepContext step, long id, ServerWork work) {
+        step.work = step.work.begin(id, work);
     }
 
-    static void killBegan(Turn turn, long id) {
-        turn.duty = turn.duty.killing(id);
+    static void killBegan(StepContext step, long id) {
+        step.work = step.work.killing(id);
     }
 
-    static void progressed(Turn turn, long id, Progress progress) {
-        if (turn.duty.busy().filter(busy -> busy.id() == id).isPresent()) {
-            turn.duty = turn.duty.progress(progress);
+    static void progressed(StepContext step, long id, Progress progress) {
+        if (step.work.main().filter(busy -> busy.id() == id).isPresent()) {
+            step.work = step.work.progress(progress);
         }
     }
 
     /** The result of a comparison with the previous upstream is not waited for, and is ignored if it comes. */
-    static void abandonFitCheck(Turn turn) {
-        turn.duty = turn.duty.withoutQuestion();
+    static void abandonTimelineCheck(StepContext step) {
+        step.work = step.work.withoutTimelineCheck();
     }
 
     /** Whether {@link ServerWork.Count} may begin. A primary's commits depend on it, so there the backoff of other work does not delay it. */
-    static boolean mayCount(Turn turn) {
-        return turn.duty.mayCount()
-                && ((turn.server.seen().isWritable() && turn.isDue(turn.duty.countNotBefore())) || turn.mayTry());
+    static boolean mayChangeSync(StepContext step) {
+        return step.work.mayChangeSync()
+                && ((step.server.lastPoll().isWritable() && step.isDue(step.work.syncChangeNotBefore())) || step.mayTry());
     }
 
-    static void requestReconfigure(Turn turn) {
-        turn.duty = turn.duty.withReconfigure(true);
+    static void requestReconfigure(StepContext step) {
+        step.work = step.work.withReconfigure(true);
     }
 
     /** @return whether that work was begun */
-    static boolean reconfigureIfRequested(Turn turn) {
-        if (!turn.duty.reconfigure()) {
+    static boolean reconfigureIfRequested(StepContext step) {
+        if (!step.work.reconfigure()) {
             return false;
         }
-        turn.duty = turn.duty.withReconfigure(false);
-        turn.serve(new ServerWork.Reconfigure(turn.settings()));
+        step.work = step.work.withReconfigure(false);
+        step.begin(new ServerWork.Reconfigure(step.settings()));
         return true;
     }
 
-    static void ended(Turn turn, Input.Ended ended) {
-        if (turn.duty.kill().filter(id -> id == ended.id()).isPresent()) {
-            killEnded(turn, ended.result());
+    static void ended(StepContext step, Input.WorkEnded ended) {
+        if (step.work.kill().filter(id -> id == ended.id()).isPresent()) {
+            killEnded(step, ended.result());
             return;
         }
-        turn.duty.workOf(ended.id()).ifPresent(work -> workEnded(turn, work, ended.result()));
+        step.work.workOf(ended.id()).ifPresent(work -> workEnded(step, work, ended.result()));
     }
 
-    private static void killEnded(Turn turn, WorkResult result) {
+    private static void killEnded(StepContext step, WorkResult result) {
         var done = result instanceof WorkResult.Plain(var outcome) && outcome instanceof Outcome.Done;
-        if (done && !turn.duty.isStarting()) {
-            turn.duty = turn.duty.killed(turn.now);
-            ServerNews.wentDown(turn);
+        if (done && !step.work.isStarting()) {
+            step.work = step.work.killed(step.now);
+            ServerViewUpdater.wentDown(step);
         } else {
-            turn.duty = turn.duty.killed(turn.in(done ? KILL_AGAIN : KILL_RETRY));
-            ServerNews.mayHaveSurvived(turn);
+            step.work = step.work.killed(step.in(done ? KILL_AGAIN : KILL_RETRY));
+            ServerViewUpdater.mayHaveSurvived(step);
         }
     }
 
-    private static void workEnded(Turn turn, ServerWork work, WorkResult result) {
+    private static void workEnded(StepContext step, ServerWork work, WorkResult result) {
         if (work instanceof ServerWork.Initialize && result instanceof WorkResult.Plain(Outcome.Done _)) {
-            turn.duty
-                    .busy()
-                    .flatMap(Duty.Busy::progress)
+            step.work
+                    .main()
+                    .flatMap(RunningWork.Entry::progress)
                     .flatMap(PostgresServer.Progress::recovered)
-                    .ifPresent(recovered -> PersistentState.taskEnded(
-                            turn,
+                    .ifPresent(recovered -> PersistedStateUpdater.taskEnded(
+                            step,
                             new AgentReport.Outcome(
                                     AgentReport.Outcome.FIRST, Optional.empty(), Optional.of(recovered))));
         }
-        turn.duty = turn.duty.end(work);
-        if (work.startsProcess() && turn.duty.kill().isPresent()) {
+        step.work = step.work.end(work);
+        if (work.startsProcess() && step.work.kill().isPresent()) {
             // That kill may have run before there was a process, so its result proves nothing.
-            turn.duty = turn.duty.killed(turn.now);
+            step.work = step.work.killed(step.now);
         }
-        if (!work.runsBeside()) {
-            ServerNews.distrustOlder(turn);
+        if (!work.runsInBackground()) {
+            ServerViewUpdater.ignoreEarlierPolls(step);
         }
         switch (result) {
-            case WorkResult.Plain(var outcome) -> conclude(turn, work, outcome);
+            case WorkResult.Plain(var outcome) -> conclude(step, work, outcome);
             case WorkResult.Adopted(var running, var async) -> {
-                ServerNews.adopted(turn, running);
-                Acknowledgements.adopted(turn, async);
+                ServerViewUpdater.adopted(step, running);
+                SyncStandbyRules.adopted(step, async);
             }
-            case WorkResult.Inspected(var directory) -> ServerNews.inspected(turn, directory);
-            case WorkResult.EndOfWal found -> ServerNews.endOfWalFound(turn, found);
-            case WorkResult.Fitted(var fit) -> RepairProgress.fitted(turn, work, fit);
-            case WorkResult.Replayed(var replay) -> ReplayGate.awaited(turn, replay);
+            case WorkResult.Inspected(var directory) -> ServerViewUpdater.inspected(step, directory);
+            case WorkResult.EndOfWal found -> ServerViewUpdater.endOfWalFound(step, found);
+            case WorkResult.Fitted(var fit) -> RejoinProgress.compared(step, work, fit);
+            case WorkResult.Replayed(var replay) -> ReplayGate.awaited(step, replay);
             case WorkResult.WalChecked(var check) -> {
-                WalIntegrity.checked(turn, work, check);
-                ReplayGate.checked(turn, work, check);
+                WalIntegrity.checked(step, work, check);
+                ReplayGate.checked(step, work, check);
             }
             case WorkResult.Assessed(WalStorage.Discard.Known known) -> {
-                Rebuilding.assessed(turn, work, known);
-                Errands.advanced(turn);
+                Rebuilding.assessed(step, work, known);
+                TaskQueue.advanced(step);
             }
             case WorkResult.Assessed(WalStorage.Discard.Unpublished(var wal)) -> {
-                if (Rebuilding.waitsForUpstream(turn, work, wal)) {
+                if (Rebuilding.waitsForUpstream(step, work, wal)) {
                     conclude(
-                            turn,
+                            step,
                             work,
                             new Outcome.Failed("the upstream has not said yet whether it gave up " + wal.words()));
                 }
             }
             case WorkResult.Assessed(WalStorage.Discard.Unknown(var why)) ->
-                conclude(turn, work, new Outcome.Failed(why));
+                conclude(step, work, new Outcome.Failed(why));
             case WorkResult.Counted counted -> {
                 if (work instanceof ServerWork.Count count) {
-                    Acknowledgements.countEnded(turn, count, counted);
+                    SyncStandbyRules.changeEnded(step, count, counted);
                 }
-                conclude(turn, work, counted.outcome());
+                conclude(step, work, counted.outcome());
             }
         }
     }
 
-    private static void conclude(Turn turn, ServerWork work, Outcome outcome) {
+    private static void conclude(StepContext step, ServerWork work, Outcome outcome) {
         var failure = failure(outcome);
-        Errands.ended(turn, work, failure);
-        Rebuilding.ended(turn, work, failure.isEmpty());
-        Publishing.ended(turn, work, failure.isEmpty());
+        TaskQueue.ended(step, work, failure);
+        Rebuilding.ended(step, work, failure.isEmpty());
+        DiscardPublication.ended(step, work, failure.isEmpty());
         if (failure.isEmpty()) {
-            ServerNews.done(turn, work);
-            Acknowledgements.done(turn, work);
-            RepairProgress.done(turn, work);
+            ServerViewUpdater.done(step, work);
+            SyncStandbyRules.done(step, work);
+            RejoinProgress.done(step, work);
             return;
         }
         if (work instanceof ServerWork.Reconfigure) {
-            requestReconfigure(turn);
+            requestReconfigure(step);
         } else if (work instanceof ServerWork.Count) {
-            turn.duty = turn.duty.counting(Optional.empty(), turn.in(RepairProgress.COUNT_AGAIN));
+            step.work = step.work.changingSync(Optional.empty(), step.in(RejoinProgress.RETRY_SYNC_CHANGE));
         }
-        ServerNews.failed(turn, work, reason(turn, work, failure.get()));
-        RepairProgress.failed(turn, work, failure.get(), outcome instanceof Outcome.TimedOut);
+        ServerViewUpdater.failed(step, work, reason(step, work, failure.get()));
+        RejoinProgress.failed(step, work, failure.get(), outcome instanceof Outcome.TimedOut);
     }
 
     /** Why it was not done; empty when it was. */
@@ -163,9 +163,9 @@ final class ServerTasks {
     }
 
     /** The failure with the name of the work, for reports. */
-    static String reason(Turn turn, ServerWork work, String why) {
+    static String reason(StepContext step, ServerWork work, String why) {
         var restores = work instanceof ServerWork.Initialize
-                && turn.config.settings().inside().origin().isPresent();
+                && step.config.settings().databaseSettings().origin().isPresent();
         return (restores ? "the recovery of pg_pitr" : describe(work)) + " failed: " + why;
     }
 
@@ -185,7 +185,7 @@ final class ServerTasks {
             case ServerWork.Rewind _ -> "rewind";
             case ServerWork.CheckFit _ -> "comparing timeline histories";
             case ServerWork.FindEndOfWal _ -> "finding the end of WAL";
-            case ServerWork.OnStorage _ -> AgentStory.of(work);
+            case ServerWork.OnStorage _ -> LogMessages.of(work);
             case ServerWork.Converge _ -> "applying roles, databases and slots";
             case ServerWork.Checkpoint _ -> "checkpoint";
             case ServerWork.TakeRestored _ -> "switching to the restored data";

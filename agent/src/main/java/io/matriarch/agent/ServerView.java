@@ -16,32 +16,32 @@ import java.util.function.Consumer;
  * What is known of the server.
  *
  * @param directory the data directory, if it has been inspected since it last changed
- * @param seen the result of the last poll
+ * @param lastPoll the result of the last poll
  * @param mayWrite whether it may accept writes, now or as soon as what was begun succeeds; false only on proof
- * @param doomed whether it has to be killed before anything else: it has crashed and may have left processes, or could
+ * @param mustKill whether it has to be killed before anything else: it has crashed and may have left processes, or could
  *     not be stopped
  * @param crashed whether it last exited unexpectedly
  * @param crashCause why, if that is known
- * @param exitHeard whether a postmaster's exit was reported since the last poll
- * @param endWanted whether it last ran as primary: then the end of its WAL decides what happens next
- * @param endSought whether that end has been searched for since it stopped
+ * @param exitReported whether a postmaster's exit was reported since the last poll
+ * @param needsEndOfWal whether it last ran as primary: then the end of its WAL decides what happens next
+ * @param endOfWalSearched whether that end has been searched for since it stopped
  * @param following the upstream that a running standby is configured with
  * @param restoring whether it is configured to fetch WAL from the archive
  * @param streamedIn the epoch of the primary that it was last seen streaming from, in quorum mode
  * @param detached whether a running standby is known to have no upstream
- * @param leftover whether a data directory that a clone replaced may still exist
+ * @param hasReplacedData whether a data directory that a clone replaced may still exist
  * @param converged whether it has its slots, and a primary its roles and databases
  * @param convergedNanos when those were last applied
- * @param gatheredNanos when it was promoted, or the standbys that decide about its slots last changed
+ * @param standbysChangedNanos when it was promoted, or the standbys that decide about its slots last changed
  * @param affirmed whether, since it stopped, etcd has recorded that this primary goes on, or has not answered for a
  *     requested restart
- * @param bidden whether a new assignment has come since it stopped, which is the orchestrator's decision after a crash
+ * @param reassigned whether a new assignment has come since it stopped, which is the orchestrator's decision after a crash
  * @param assignment whether the assignment is known to be current
- * @param resignsAt when an unavailable primary demotes itself ({@link Resignation})
+ * @param demotesAt when an unavailable primary demotes itself ({@link SelfDemotion})
  * @param sinceNanos when it came up, or went down
  * @param appliedNanos when a standby was last seen to apply WAL, or to have none to apply
  * @param blockCheckedNanos when the primary was last asked whether its commits wait for a blocked replay here
- * @param trustFrom polls with a lower id began before the last change of the server, and are ignored
+ * @param firstValidPoll polls with a lower id began before the last change of the server, and are ignored
  * @param storage what checks of its WAL have found
  * @param deadline whether it has a write deadline, and whether that has frozen it
  */
@@ -49,31 +49,31 @@ import java.util.function.Consumer;
 record ServerView(
         Presence presence,
         Optional<DataDirectory> directory,
-        PostgresReport seen,
+        PostgresReport lastPoll,
         boolean mayWrite,
-        boolean doomed,
+        boolean mustKill,
         boolean crashed,
         Optional<String> crashCause,
-        boolean exitHeard,
-        boolean endWanted,
-        boolean endSought,
+        boolean exitReported,
+        boolean needsEndOfWal,
+        boolean endOfWalSearched,
         Optional<Lsn> endOfWal,
         Optional<Upstream> following,
         boolean restoring,
         Optional<Epoch> streamedIn,
         boolean detached,
-        boolean leftover,
+        boolean hasReplacedData,
         boolean converged,
         long convergedNanos,
-        long gatheredNanos,
+        long standbysChangedNanos,
         boolean affirmed,
-        boolean bidden,
+        boolean reassigned,
         AssignmentAge assignment,
-        Optional<Long> resignsAt,
+        Optional<Long> demotesAt,
         long sinceNanos,
         long appliedNanos,
         long blockCheckedNanos,
-        long trustFrom,
+        long firstValidPoll,
         StorageView storage,
         WriteDeadline deadline)
         implements ServerViewBuilder.With {
@@ -81,16 +81,16 @@ record ServerView(
     /** Whether there are processes. */
     enum Presence {
         /** Not checked yet. */
-        UNSEEN,
+        UNCHECKED,
         /** None is left. */
         DOWN,
         /** There are, or may be. */
         UP
     }
 
-    static ServerView unseen(long now) {
+    static ServerView unchecked(long now) {
         return new ServerView(
-                Presence.UNSEEN,
+                Presence.UNCHECKED,
                 Optional.empty(),
                 PostgresReport.of(ServerState.UNKNOWN),
                 true,
@@ -146,21 +146,21 @@ record ServerView(
                 .presence(Presence.UP)
                 .deadline(deadline.withoutServer())
                 .storage(storage.afterStartOrStop())
-                .seen(PostgresReport.of(ServerState.UNKNOWN)
-                    .withSupplies(seen.supplies().disks()))
+                .lastPoll(PostgresReport.of(ServerState.UNKNOWN)
+                    .withSupplies(lastPoll.supplies().disks()))
                 .mayWrite(writes)
-                .doomed(false)
+                .mustKill(false)
                 .crashed(false)
                 .crashCause(Optional.empty())
-                .exitHeard(false)
-                .endWanted(false)
-                .endSought(false)
+                .exitReported(false)
+                .needsEndOfWal(false)
+                .endOfWalSearched(false)
                 .endOfWal(Optional.empty())
                 .following(Optional.empty())
                 .streamedIn(Optional.empty())
                 .detached(false)
                 .converged(false)
-                .gatheredNanos(now)
+                .standbysChangedNanos(now)
                 .sinceNanos(now)
                 .appliedNanos(now)
                 .build();
@@ -169,34 +169,34 @@ record ServerView(
     /** No process is left. */
     ServerView down(long now) {
         return with()
-                .endWanted(mayWrite && presence == Presence.UP)
+                .needsEndOfWal(mayWrite && presence == Presence.UP)
                 .presence(Presence.DOWN)
                 .deadline(deadline.withoutServer())
                 .storage(storage.afterStartOrStop())
                 .directory(Optional.empty())
-                .seen(PostgresReport.of(ServerState.STOPPED)
-                    .withSupplies(seen.supplies().disks()))
+                .lastPoll(PostgresReport.of(ServerState.STOPPED)
+                    .withSupplies(lastPoll.supplies().disks()))
                 .mayWrite(false)
-                .doomed(false)
-                .endSought(false)
+                .mustKill(false)
+                .endOfWalSearched(false)
                 .endOfWal(Optional.empty())
                 .following(Optional.empty())
                 .streamedIn(Optional.empty())
                 .detached(false)
                 .converged(false)
                 .affirmed(false)
-                .bidden(false)
+                .reassigned(false)
                 .sinceNanos(now)
                 .build();
     }
 
-    boolean shouldAcceptLogins(Duty duty) {
-        var state = seen.state();
+    boolean shouldAcceptLogins(RunningWork work) {
+        var state = lastPoll.state();
         return isUp()
-                && !doomed
-                && !FrozenPrimary.isShownBy(seen)
-                && !duty.isStarting()
-                && !duty.isStopping()
+                && !mustKill
+                && !FrozenPrimary.isShownBy(lastPoll)
+                && !work.isStarting()
+                && !work.isStopping()
                 && (state == ServerState.RUNNING || state == ServerState.UNKNOWN);
     }
 }

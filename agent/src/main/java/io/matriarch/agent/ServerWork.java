@@ -12,7 +12,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +49,8 @@ public sealed interface ServerWork {
      */
     record Stop(Duration patience, Optional<InstanceId> successor) implements ServerWork {
 
-        public Stop(Duration patience) {
-            this(patience, Optional.empty());
+        public Stop(Duration timeout) {
+            this(timeout, Optional.empty());
         }
     }
 
@@ -104,12 +104,12 @@ public sealed interface ServerWork {
 
     record QuarantineWal(DiscardedWal wal) implements OnStorage {}
 
-    record PublishGivenUp(Timeline timeline, GivenUp givenUp) implements OnStorage {}
+    record PublishGivenUp(Timeline timeline, DiscardableWal givenUp) implements OnStorage {}
 
     record RelayGivenUp(Timeline timeline, Upstream source) implements OnStorage {}
 
     /** Whether it brings up a server that accepts writes, which needs a write deadline (A1). */
-    default boolean givesWrites() {
+    default boolean enablesWrites() {
         return this instanceof StartPrimary || this instanceof Promote;
     }
 
@@ -121,7 +121,7 @@ public sealed interface ServerWork {
     /**
      * Whether a standby may have another upstream afterwards, which also overwrites {@code synchronous_standby_names}.
      */
-    default boolean leadsElsewhere() {
+    default boolean changesUpstream() {
         return this instanceof StartStandby
                 || this instanceof Follow
                 || this instanceof Clone
@@ -129,7 +129,7 @@ public sealed interface ServerWork {
     }
 
     /** Whether it changes nothing about the server and may take long, so that nothing waits for it. */
-    default boolean runsBeside() {
+    default boolean runsInBackground() {
         return this instanceof CheckFit
                 || this instanceof DiscardReplaced
                 || this instanceof Checkpoint

@@ -20,22 +20,22 @@ final class ServerWorker {
         return switch (work) {
             case ServerWork.Adopt() -> new WorkResult.Adopted(server.adopt(), server.isAsync());
             case ServerWork.Inspect() -> new WorkResult.Inspected(server.inspect());
-            case ServerWork.CheckFit(var leader) -> new WorkResult.Fitted(server.fitFor(leader));
+            case ServerWork.CheckFit(var leader) -> new WorkResult.Fitted(server.compareWith(leader));
             case ServerWork.FindEndOfWal() -> new WorkResult.EndOfWal(server.endOfWal());
             case ServerWork.OnStorage check -> perform(check, server.storage());
             case ServerWork.Initialize() -> plain(server.initialize(progress));
             case ServerWork.StartPrimary() -> plain(server.startPrimary());
             case ServerWork.StartStandby(var leader) -> plain(server.startStandby(leader));
-            case ServerWork.StartAlone() -> plain(server.startAlone());
-            case ServerWork.Promote(var patience, var timeline) ->
-                plain(timeline.map(least -> server.promote(patience, least)).orElseGet(() -> server.promote(patience)));
+            case ServerWork.StartAlone() -> plain(server.startDetached());
+            case ServerWork.Promote(var timeout, var timeline) ->
+                plain(timeline.map(least -> server.promote(timeout, least)).orElseGet(() -> server.promote(timeout)));
             case ServerWork.Follow(var leader) -> plain(server.follow(leader));
             case ServerWork.Detach() -> plain(server.detach());
             case ServerWork.Count(var epoch, var standbys, var first) -> {
-                var counted = server.count(epoch, standbys, first);
+                var counted = server.setSynchronousStandbys(epoch, standbys, first);
                 yield new WorkResult.Counted(counted.outcome(), counted.barrier());
             }
-            case ServerWork.Stop(var patience, var successor) -> plain(server.stop(patience, successor));
+            case ServerWork.Stop(var timeout, var successor) -> plain(server.stop(timeout, successor));
             case ServerWork.Clone(var source, var leader) -> plain(server.cloneFrom(source, leader, progress));
             case ServerWork.Rewind(var leader) -> plain(server.rewindTo(leader));
             case ServerWork.Converge() -> plain(server.converge());

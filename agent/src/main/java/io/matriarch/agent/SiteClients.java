@@ -62,16 +62,16 @@ record SiteClients(AgentState state) {
     }
 
     private boolean isStopping() {
-        return state.pledge().assignment().orElse(null) instanceof Assignment.Follow follow
+        return state.persisted().assignment().orElse(null) instanceof Assignment.Follow follow
                 && follow.leader().equals(SitePair.LINK);
     }
 
     /** Empty unless this is the standby leader of a pair. */
     private Optional<SiteRole> role() {
-        return state.pledge().assignment().orElse(null) instanceof Assignment.Lead lead
+        return state.persisted().assignment().orElse(null) instanceof Assignment.Lead lead
                         && lead.upstream().isPresent()
                         && SitePair.isIn(state.config().settings())
-                ? Optional.of(SiteLink.record(state.pledge(), state.config()).role())
+                ? Optional.of(SiteLink.record(state.persisted(), state.config()).role())
                 : Optional.empty();
     }
 

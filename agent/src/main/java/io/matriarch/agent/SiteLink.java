@@ -49,95 +49,95 @@ record SiteLink(
      */
     record Host(Optional<PeerServer> server, String problem, int attempts, Optional<Long> silentSinceNanos) {}
 
-    static void seen(Turn turn, Input.PeerSeen seen) {
-        var pair = SitePair.of(turn.config.settings())
-                .filter(found -> found.hosts().contains(seen.address()));
+    static void observed(StepContext step, Input.PeerSeen observed) {
+        var pair = SitePair.of(step.config.settings())
+                .filter(found -> found.hosts().contains(observed.address()));
         if (pair.isEmpty()) {
             return;
         }
-        var link = turn.probe.site();
-        var server = seen.server()
-                .filter(found -> system(turn).map(found.system()::equals).orElse(true));
-        var before = link.attempts(seen.address());
+        var link = step.probe.site();
+        var server = observed.server()
+                .filter(found -> system(step).map(found.system()::equals).orElse(true));
+        var before = link.attempts(observed.address());
         var attempts = before == OUTDATED
                 ? ATTEMPTS - 1
-                : seen.server().isPresent() ? ATTEMPTS : Math.min(ATTEMPTS, before + 1);
-        var silentSince = Optional.ofNullable(link.hosts.get(seen.address().value()))
+                : observed.server().isPresent() ? ATTEMPTS : Math.min(ATTEMPTS, before + 1);
+        var silentSince = Optional.ofNullable(link.hosts.get(observed.address().value()))
                 .flatMap(Host::silentSinceNanos)
-                .or(() -> Optional.of(turn.now))
+                .or(() -> Optional.of(step.now))
                 .filter(_ -> server.isEmpty());
         var hosts = new TreeMap<>(link.hosts);
         hosts.put(
-                seen.address().value(),
+                observed.address().value(),
                 new Host(
                         server,
-                        seen.server()
+                        observed.server()
                                 .map(other -> "it has the system identifier " + other.system())
-                                .orElse(seen.problem()),
+                                .orElse(observed.problem()),
                         attempts,
                         silentSince));
         var primary = server.filter(found -> found.primary() ? link.isReplacedBy(found) : link.mayRelayLastWal(found))
                 .or(link::primary)
-                .or(() -> server.filter(found -> hasLastWal(found, record(turn.pledge, turn.config))))
-                .filter(_ -> !isWritableSite(turn));
+                .or(() -> server.filter(found -> hasLastWal(found, record(step.persisted, step.config))))
+                .filter(_ -> !isWritableSite(step));
         var kept = link.clientTarget.filter(last ->
-                !isLost(turn, Optional.ofNullable(hosts.get(last.address().value()))));
+                !isLost(step, Optional.ofNullable(hosts.get(last.address().value()))));
         var clientTarget = primary.map(found -> found.primary() ? found : kept.orElse(found));
         var writable = Stream.concat(
                         link.writable.stream(),
                         server.flatMap(PeerServer::record).filter(record -> record.supersedes(0)).stream())
                 .max(Comparator.comparingLong(SiteRecord::generation));
-        PrimaryProbe.siteChanged(turn, new SiteLink(hosts, primary, clientTarget, writable));
-        if (StandbyLeading.isTo(turn)
+        PrimaryProbe.siteChanged(step, new SiteLink(hosts, primary, clientTarget, writable));
+        if (StandbyLeading.isAssigned(step)
                 && !primary.map(PeerServer::address).equals(link.primary.map(PeerServer::address))) {
-            RepairProgress.reset(turn);
-            ServerTasks.abandonFitCheck(turn);
+            RejoinProgress.reset(step);
+            ServerTasks.abandonTimelineCheck(step);
         }
     }
 
     /** Whether that host has left its site, or has been silent for longer than a shutdown takes. */
-    private static boolean isLost(Turn turn, Optional<Host> host) {
+    private static boolean isLost(StepContext step, Optional<Host> host) {
         return host.isEmpty()
                 || host.get()
                         .silentSinceNanos()
                         .filter(since ->
-                                turn.now - since > turn.timings().demotion().toNanos())
+                                step.now - since > step.timings().demotion().toNanos())
                         .isPresent();
     }
 
     /** What was seen of hosts that are no longer the other site is forgotten. */
-    static void configured(Turn turn, AgentConfig next) {
+    static void configured(StepContext step, AgentConfig next) {
         if (!SitePair.of(next.settings())
                 .map(SitePair::hosts)
-                .equals(SitePair.of(turn.config.settings()).map(SitePair::hosts))) {
+                .equals(SitePair.of(step.config.settings()).map(SitePair::hosts))) {
             PrimaryProbe.siteChanged(
-                    turn,
+                    step,
                     SitePair.isIn(next.settings())
                             ? new SiteLink(
                                     NONE.hosts,
-                                    turn.probe.site().primary,
-                                    turn.probe.site().clientTarget,
+                                    step.probe.site().primary,
+                                    step.probe.site().clientTarget,
                                     Optional.empty())
                             : NONE);
         }
     }
 
-    private static Optional<SystemIdentifier> system(Turn turn) {
-        return turn.pledge
+    private static Optional<SystemIdentifier> system(StepContext step) {
+        return step.persisted
                 .assignment()
                 .flatMap(goal -> switch (goal) {
                     case Assignment.Lead lead -> lead.system();
                     case Assignment.Follow follow -> follow.system();
                     case Assignment.Detach _, Assignment.Rest _ -> Optional.empty();
                 })
-                .or(() -> turn.server.data().map(DataDirectory.Present::system));
+                .or(() -> step.server.data().map(DataDirectory.Present::system));
     }
 
     /** A standby leader passes its clients on until it is promoted. */
-    private static boolean isWritableSite(Turn turn) {
-        return turn.isToLead()
-                ? turn.server.seen().isWritable()
-                : turn.config.settings().inside().upstream().isEmpty();
+    private static boolean isWritableSite(StepContext step) {
+        return step.isToLead()
+                ? step.server.lastPoll().isWritable()
+                : step.config.settings().databaseSettings().upstream().isEmpty();
     }
 
     /** A replaced primary answers for a while, and following it would rewind this site. Only a restore goes back to a lower timeline. */
@@ -192,9 +192,9 @@ record SiteLink(
      * An assignment can arrive before the configuration of the same record. Agents that decide send no configuration, and go by etcd, which
      * may not know yet that the site has become the standby.
      */
-    static SiteRecord record(Pledge pledge, AgentConfig config) {
+    static SiteRecord record(PersistedState persisted, AgentConfig config) {
         var configured = SiteRecord.of(config.settings());
-        return pledge.assignment()
+        return persisted.assignment()
                 .flatMap(goal -> goal instanceof Assignment.Lead lead ? lead.site() : Optional.empty())
                 .filter(assigned -> !(assigned.role() == SiteRole.DEMOTED
                         && configured.role() == SiteRole.STANDBY
@@ -202,61 +202,61 @@ record SiteLink(
                 .orElse(configured);
     }
 
-    static boolean isSuperseded(Turn turn) {
-        var theirs = turn.probe.site().writable;
+    static boolean isSuperseded(StepContext step) {
+        var theirs = step.probe.site().writable;
         return theirs.isPresent()
-                && theirs.get().supersedes(record(turn.pledge, turn.config).generation());
+                && theirs.get().supersedes(record(step.persisted, step.config).generation());
     }
 
     /**
      * A site that returns gets a new epoch while its servers are down. If its standby leader stays away, only a running
      * standby can take over.
      */
-    static boolean startsWithoutLeader(Turn turn) {
-        var settings = turn.config.settings();
-        return SitePair.isIn(settings) && settings.inside().upstream().isPresent() && turn.mayTry();
+    static boolean startsWithoutLeader(StepContext step) {
+        var settings = step.config.settings();
+        return SitePair.isIn(settings) && settings.databaseSettings().upstream().isPresent() && step.mayTry();
     }
 
     /** The other site may be promoted while this primary is frozen. */
-    static void askAgain(Turn turn) {
-        var link = turn.probe.site();
+    static void askAgain(StepContext step) {
+        var link = step.probe.site();
         var hosts = new TreeMap<>(link.hosts);
         hosts.replaceAll((_, host) -> new Host(host.server, host.problem, OUTDATED, host.silentSinceNanos));
-        PrimaryProbe.siteChanged(turn, new SiteLink(hosts, link.primary, link.clientTarget, link.writable));
+        PrimaryProbe.siteChanged(step, new SiteLink(hosts, link.primary, link.clientTarget, link.writable));
     }
 
-    static boolean allowsThaw(Turn turn) {
-        return !isSuperseded(turn) && turn.probe.site().isKnown(turn.config);
+    static boolean allowsThaw(StepContext step) {
+        return !isSuperseded(step) && step.probe.site().isKnown(step.config);
     }
 
     /** Why no server may be promoted or started as primary here. */
-    static Optional<String> objection(Turn turn) {
-        if (isSuperseded(turn)) {
+    static Optional<String> objection(StepContext step) {
+        if (isSuperseded(step)) {
             return Optional.of("the other site has been promoted");
         }
-        return !turn.server.mayWrite() && !turn.probe.site().isKnown(turn.config)
+        return !step.server.mayWrite() && !step.probe.site().isKnown(step.config)
                 ? Optional.of("asking the other site whether it has been promoted")
                 : Optional.empty();
     }
 
     /** Where the standby leader streams from; empty while that is open. Until the first switch, {@code pg_upstream} is the fallback. */
-    static Optional<Upstream> upstream(Turn turn, UpstreamSpec declared) {
-        var link = turn.probe.site();
+    static Optional<Upstream> upstream(StepContext step, UpstreamSpec declared) {
+        var link = step.probe.site();
         return link.primary
                 .flatMap(found ->
-                        SitePair.of(turn.config.settings()).map(pair -> new UpstreamSpec(found.address(), pair.port())))
+                        SitePair.of(step.config.settings()).map(pair -> new UpstreamSpec(found.address(), pair.port())))
                 .or(() -> Optional.of(declared)
-                        .filter(_ -> link.isKnown(turn.config)
-                                && record(turn.pledge, turn.config).generation() == 0))
+                        .filter(_ -> link.isKnown(step.config)
+                                && record(step.persisted, step.config).generation() == 0))
                 .map(StandbyLeading::server);
     }
 
-    static Optional<SiteReport> report(Turn turn) {
-        var link = turn.probe.site();
-        return !SitePair.isIn(turn.config.settings())
+    static Optional<SiteReport> report(StepContext step) {
+        var link = step.probe.site();
+        return !SitePair.isIn(step.config.settings())
                 ? Optional.empty()
                 : Optional.of(new SiteReport(
-                        SiteRecord.of(turn.config.settings()),
+                        SiteRecord.of(step.config.settings()),
                         link.servers().toList(),
                         link.hosts.entrySet().stream()
                                 .filter(host ->
@@ -265,21 +265,21 @@ record SiteLink(
                                 .toList(),
                         link.primary,
                         link.writable,
-                        isRebuilding(turn)));
+                        isRebuilding(step)));
     }
 
-    private static boolean isRebuilding(Turn turn) {
-        var repair = turn.repair;
-        var fit = repair.fit().orElse(null);
-        var isStarting = !turn.server.isUp()
-                || turn.duty.isStarting()
-                || turn.server.seen().state() == PostgresReport.ServerState.STARTING;
-        return StandbyLeading.isTo(turn)
-                && !record(turn.pledge, turn.config).role().keepsWal()
-                && turn.hasCome(turn.watch.saveNotBefore())
+    private static boolean isRebuilding(StepContext step) {
+        var repair = step.rejoin;
+        var fit = repair.compatibility().orElse(null);
+        var isStarting = !step.server.isUp()
+                || step.work.isStarting()
+                || step.server.lastPoll().state() == PostgresReport.ServerState.STARTING;
+        return StandbyLeading.isAssigned(step)
+                && !record(step.persisted, step.config).role().keepsWal()
+                && step.hasCome(step.reporting.saveNotBefore())
                 && !repair.hasFailedBeyondARewind()
                 && repair.stall().restarts() == 0
-                && turn.probe.site().servers().anyMatch(PeerServer::primary)
+                && step.probe.site().servers().anyMatch(PeerServer::primary)
                 && (fit instanceof Fit.Diverged
                         || fit instanceof Fit.OtherFork
                         || fit instanceof Fit.WalRemoved

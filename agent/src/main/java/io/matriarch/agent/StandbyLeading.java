@@ -33,72 +33,72 @@ final class StandbyLeading {
     }
 
     /** Whether this instance is assigned as standby leader. */
-    static boolean isTo(Turn turn) {
-        return turn.pledge
+    static boolean isAssigned(StepContext step) {
+        return step.persisted
                 .assignment()
                 .filter(goal -> goal instanceof Lead lead && lead.upstream().isPresent())
                 .isPresent();
     }
 
-    static void pursue(Turn turn, Lead goal) {
-        if (turn.server.isUp() && turn.server.mayWrite()) {
-            turn.serve(turn.stop());
+    static void pursue(StepContext step, Lead goal) {
+        if (step.server.isUp() && step.server.mayWrite()) {
+            step.begin(step.stop());
             return;
         }
-        if (goal.mayInitialize() && hasDataOfItsOwn(turn)) {
-            turn.blockedBy("the data directory is that of a primary; a standby cluster needs an empty one");
+        if (goal.mayInitialize() && hasDataOfItsOwn(step)) {
+            step.blockedBy("the data directory is that of a primary; a standby cluster needs an empty one");
             return;
         }
-        var held = LeaseKeeping.isHeldFor(turn, goal);
+        var held = LeaseRules.isHeldFor(step, goal);
         // It may have been replaced while it was down, and its cluster promoted. It must not get the upstream's later
         // WAL then.
-        if (!held && !turn.server.isUp() && !LeaseKeeping.lacksKeyUnrefused(turn)) {
-            AgentDecider.describe(turn);
+        if (!held && !step.server.isUp() && !LeaseRules.lacksKeyUnrefused(step)) {
+            AgentDecider.inspectStopped(step);
             return;
         }
-        var refusal = turn.obstacle();
-        var upstream = AgentDecider.upstream(turn);
-        var role = SiteLink.record(turn.pledge, turn.config).role();
-        if (role == SiteRole.FENCED && awaitsFencedConfiguration(turn)) {
-            turn.blockedBy("waiting for the configuration of a fenced site");
+        var refusal = step.obstacle();
+        var upstream = AgentDecider.upstream(step);
+        var role = SiteLink.record(step.persisted, step.config).role();
+        if (role == SiteRole.FENCED && awaitsFencedConfiguration(step)) {
+            step.blockedBy("waiting for the configuration of a fenced site");
         } else if (role == SiteRole.FENCED) {
             // If it streamed, members with more WAL would be rewound to it.
-            runAlone(turn, "this site is fenced until `matriarch site rejoin`");
+            runAlone(step, "this site is fenced until `matriarch site rejoin`");
         } else if (upstream.isEmpty()) {
-            runAlone(turn, "the other site has no reachable primary");
-        } else if (keepsWal(turn, goal)) {
-            followWithoutLoss(turn, upstream.get());
+            runAlone(step, "the other site has no reachable primary");
+        } else if (keepsWal(step, goal)) {
+            followWithoutLoss(step, upstream.get());
         } else {
-            Following.pursue(turn, goal.system(), true, upstream.get());
+            Following.pursue(step, goal.system(), true, upstream.get());
         }
-        if (upstream.isPresent() && Following.isStreamingFrom(turn, upstream.get())) {
-            Acknowledgements.prepareForSiteSwitch(turn);
+        if (upstream.isPresent() && Following.isStreamingFrom(step, upstream.get())) {
+            SyncStandbyRules.prepareForSiteSwitch(step);
         }
-        if (!held && turn.obstacle().isEmpty()) {
-            refusal.ifPresent(turn::blockedBy);
+        if (!held && step.obstacle().isEmpty()) {
+            refusal.ifPresent(step::blockedBy);
         }
     }
 
     /** The configuration may bring a {@code site rejoin} before the assignment says which WAL that has discarded. */
-    static boolean keepsWal(Turn turn, Lead goal) {
-        return SiteLink.record(turn.pledge, turn.config).role().keepsWal()
+    static boolean keepsWal(StepContext step, Lead goal) {
+        return SiteLink.record(step.persisted, step.config).role().keepsWal()
                 || goal.site().filter(site -> site.role().keepsWal()).isPresent();
     }
 
     /** The first start as a fenced site ends the transactions that a crash has left open, and goes by the configuration. */
-    private static boolean awaitsFencedConfiguration(Turn turn) {
-        return !turn.server.isUp()
-                && SiteRecord.of(turn.config.settings()).role() != SiteRole.FENCED
-                && turn.channels.stream().anyMatch(channel -> channel != Input.DECIDER_CHANNEL);
+    private static boolean awaitsFencedConfiguration(StepContext step) {
+        return !step.server.isUp()
+                && SiteRecord.of(step.config.settings()).role() != SiteRole.FENCED
+                && step.channels.stream().anyMatch(channel -> channel != Input.DECIDER_CHANNEL);
     }
 
-    private static void runAlone(Turn turn, String why) {
-        turn.blockedBy(why);
-        if (!turn.server.isUp()
-                && AgentDecider.describe(turn)
-                && turn.server.data().isPresent()
-                && turn.mayTry()) {
-            turn.serve(new ServerWork.StartAlone());
+    private static void runAlone(StepContext step, String why) {
+        step.blockedBy(why);
+        if (!step.server.isUp()
+                && AgentDecider.inspectStopped(step)
+                && step.server.data().isPresent()
+                && step.mayTry()) {
+            step.begin(new ServerWork.StartAlone());
         }
     }
 
@@ -106,30 +106,30 @@ final class StandbyLeading {
      * The server may have the only copy of some commits, so it streams if it needs no repair, and is otherwise left as
      * it is.
      */
-    private static void followWithoutLoss(Turn turn, Upstream upstream) {
-        var fit = turn.repair.fit().orElseGet(Fit.Untold::new);
-        var follows = turn.server.following().equals(Optional.of(upstream));
-        if (!turn.server.isUp()) {
-            runAlone(turn, "starting as a standby");
-        } else if (ServerErrors.needRestart(turn.server.seen())) {
-            turn.serve(turn.stop());
-        } else if (turn.duty.side().isEmpty() && !(follows && Following.isStreamingFrom(turn, upstream))) {
-            if (!follows && (fit instanceof Fit.CanStream || fit instanceof Fit.InArchive) && turn.mayTry()) {
-                turn.serve(new ServerWork.Follow(
+    private static void followWithoutLoss(StepContext step, Upstream upstream) {
+        var fit = step.rejoin.compatibility().orElseGet(Fit.Untold::new);
+        var follows = step.server.following().equals(Optional.of(upstream));
+        if (!step.server.isUp()) {
+            runAlone(step, "starting as a standby");
+        } else if (ServerErrors.needRestart(step.server.lastPoll())) {
+            step.begin(step.stop());
+        } else if (step.work.background().isEmpty() && !(follows && Following.isStreamingFrom(step, upstream))) {
+            if (!follows && (fit instanceof Fit.CanStream || fit instanceof Fit.InArchive) && step.mayTry()) {
+                step.begin(new ServerWork.Follow(
                         fit instanceof Fit.InArchive ? upstream.after(CatchUp.RESTORE_FROM_ARCHIVE) : upstream));
-            } else if (RepairProgress.beginCheck(turn, turn.repair.checks() < QUICK_CHECKS ? SOON : LATER)) {
-                turn.serve(new ServerWork.CheckFit(upstream));
+            } else if (RejoinProgress.beginCheck(step, step.rejoin.checks() < QUICK_CHECKS ? SOON : LATER)) {
+                step.begin(new ServerWork.CheckFit(upstream));
             }
         }
         if (fit instanceof Fit.Diverged || fit instanceof Fit.OtherFork || fit instanceof Fit.WalRemoved) {
-            turn.blockedBy(
+            step.blockedBy(
                     "it cannot stream from the other site with its present data; `matriarch site rejoin` rewinds or clones it");
         }
     }
 
     /** Following the upstream would discard the data that this cluster had before it was declared a standby cluster. */
-    private static boolean hasDataOfItsOwn(Turn turn) {
-        return turn.server
+    private static boolean hasDataOfItsOwn(StepContext step) {
+        return step.server
                 .data()
                 .filter(data -> !data.standby())
                 .map(DataDirectory.Present::system)

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 final class SwappedFile {
 
     /** The space for a text grows in steps of so many bytes. */
-    private static final int ROOM = 16 << 10;
+    private static final int RESERVED_BYTES = 16 << 10;
 
     private final Path file;
     private final Path spare;
@@ -61,7 +61,7 @@ final class SwappedFile {
 
     private void write(Path where, String text) throws IOException {
         var bytes = text.getBytes(StandardCharsets.UTF_8);
-        var filled = Arrays.copyOf(bytes, Math.ceilDiv(bytes.length + 1, ROOM) * ROOM);
+        var filled = Arrays.copyOf(bytes, Math.ceilDiv(bytes.length + 1, RESERVED_BYTES) * RESERVED_BYTES);
         Arrays.fill(filled, bytes.length, filled.length - 1, (byte) ' ');
         filled[filled.length - 1] = '\n';
         var how = new TreeSet<>(List.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));

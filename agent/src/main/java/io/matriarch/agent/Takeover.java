@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.deadman.Vigil;
-import io.matriarch.agent.internal.deadman.DeadmanProcess;
+import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.internal.deadman.WatchdogProcess;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.postgres.AdoptedServer;
 import io.matriarch.agent.postgres.DataLocation;
@@ -111,7 +111,7 @@ final class Takeover {
 
     private Closeable run(TakeoverPlan plan, AdoptedServer server) throws IOException {
         AgentReplacement.prepare(config, home, lease, waiting);
-        if (lease.shown(List.of("leader"), ETCD_CALL).isEmpty()) {
+        if (lease.readPublished(List.of("leader"), ETCD_CALL).isEmpty()) {
             throw new IOException("etcd is unreachable from this host: " + config.etcdEndpoints());
         }
         new Https(config).check();
@@ -129,7 +129,7 @@ final class Takeover {
             waiting.until(waiting.deadline(PORT_RELEASE), POLL, rest::tryToBind);
         }
         keepMemberKey();
-        var pledge = Pledge.NONE.accept(plan.assignment());
+        var persisted = PersistedState.NONE.accept(plan.assignment());
         if (plan.assignment() instanceof Assignment.Lead lead) {
             if (lead.upstream().isPresent()) {
                 server.createSlots();
@@ -137,11 +137,11 @@ final class Takeover {
             } else {
                 server.takeAsPrimary(plan.synchronousStandbyNames());
             }
-            pledge = pledge.withLease(acquire(lead));
+            persisted = persisted.withLease(acquire(lead));
         } else {
             server.takeAsStandby(AgentDecider.followed(plan.assignment()).orElseThrow());
         }
-        files.keep(pledge);
+        files.save(persisted);
         LOG.info("took over the running PostgreSQL in {}", home.data());
         return watchdog;
     }
@@ -149,7 +149,7 @@ final class Takeover {
     /** Patroni's member key shares its lease with the leader key, and that lease is about to be revoked. confd would take the server out of HAProxy. */
     private void keepMemberKey() {
         var key = "members/" + PatroniWords.name(config.instance(), config);
-        lease.shown(List.of(key), ETCD_CALL)
+        lease.readPublished(List.of(key), ETCD_CALL)
                 .map(keys -> keys.get(key))
                 .ifPresent(member -> lease.publish(
                         new LeaderLease.Publication(
@@ -170,12 +170,12 @@ final class Takeover {
 
     /** A watchdog process with nothing to guard stays only as long as something is connected to it. */
     private Closeable startWatchdog() throws IOException {
-        var socket = files.deadmanSocket();
-        var process = new DeadmanProcess(
+        var socket = files.watchdogSocket();
+        var process = new WatchdogProcess(
                 socket, home.data(), AgentFiles.directory(Path.of(config.baseDirectory()), config.instance()));
         var program = process.program();
-        process.endAll(waiting);
-        process.start(program, new Vigil.Rest().line());
+        process.killAll(waiting);
+        process.start(program, new WatchdogDeadline.Disarmed().line());
         var connected = new ArrayList<SocketChannel>();
         if (!waiting.until(
                 waiting.deadline(STEP_TIMEOUT),

@@ -93,7 +93,7 @@ final class UpgradeWorker {
     }
 
     private synchronized void accept(Order next) {
-        if (state != null && next.epoch().isBefore(state.pledge().accepted())) {
+        if (state != null && next.epoch().isBefore(state.persisted().accepted())) {
             return;
         }
         if (order != null
@@ -141,7 +141,7 @@ final class UpgradeWorker {
     private boolean awaitsLinking() {
         if (order == null
                 || state == null
-                || state.pledge().hold().filter(Assignment.Hold::clientsWait).isEmpty()) {
+                || state.persisted().hold().filter(Assignment.Hold::clientsWait).isEmpty()) {
             return false;
         }
         var step = order.step();
@@ -167,11 +167,11 @@ final class UpgradeWorker {
             return false;
         }
         return !order.step().needsStoppedServer()
-                || (state.pledge().hold().isPresent()
-                        && state.pledge().accepted().equals(order.epoch())
-                        && state.saved().assignment().equals(state.pledge().assignment())
+                || (state.persisted().hold().isPresent()
+                        && state.persisted().accepted().equals(order.epoch())
+                        && state.saved().assignment().equals(state.persisted().assignment())
                         && state.server().isDown()
-                        && state.duty().isIdle());
+                        && state.work().isIdle());
     }
 
     private StepResult run(Order next, AgentConfig config) {

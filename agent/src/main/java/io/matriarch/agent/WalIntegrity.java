@@ -79,8 +79,8 @@ record WalIntegrity(
      * The timeline of a successor that the order to lead does not account for. An etcd that was restored from a snapshot would still grant the
      * leader key for that order. A decision that knows the successor has reserved a later timeline.
      */
-    Optional<Timeline> unknownSuccessor(Pledge pledge) {
-        return successor.filter(timeline -> pledge.assignment().orElse(null) instanceof Assignment.Lead goal
+    Optional<Timeline> unknownSuccessor(PersistedState persisted) {
+        return successor.filter(timeline -> persisted.assignment().orElse(null) instanceof Assignment.Lead goal
                 && goal.upstream().isEmpty()
                 && goal.restored().isEmpty()
                 && goal.timeline()
@@ -88,8 +88,8 @@ record WalIntegrity(
                         .isEmpty());
     }
 
-    static boolean isReplaced(Turn turn) {
-        return turn.server.storage().wal().unknownSuccessor(turn.pledge).isPresent();
+    static boolean isReplaced(StepContext step) {
+        return step.server.storage().wal().unknownSuccessor(step.persisted).isPresent();
     }
 
     /** The upstream has changed, and may be able to supply the WAL. */
@@ -106,47 +106,47 @@ record WalIntegrity(
         return damage.isPresent() && restarts >= RESTARTS_BEFORE_CLONE;
     }
 
-    static void restarted(Turn turn) {
-        var wal = turn.server.storage().wal();
+    static void restarted(StepContext step) {
+        var wal = step.server.storage().wal();
         if (wal.needsRestart()) {
-            set(turn, new WalIntegrity(wal.damage, false, Optional.empty(), false, wal.restarts + 1, wal.successor));
+            set(step, new WalIntegrity(wal.damage, false, Optional.empty(), false, wal.restarts + 1, wal.successor));
         }
     }
 
     /** Has the WAL of a running standby examined if its replay cannot go on. */
-    static void watch(Turn turn) {
-        var server = turn.server;
+    static void watch(StepContext step) {
+        var server = step.server;
         if (server.isUp()
                 && !server.mayWrite()
-                && turn.duty.isIdle()
+                && step.work.isIdle()
                 && server.storage().gate().isEmpty()
-                && isStalled(turn)
-                && isCheckDue(turn, CHECK_AGAIN)
-                && turn.mayTry()) {
-            turn.serve(new ServerWork.RepairWal(
-                    server.seen().replayed(), server.seen().position(), others(turn)));
+                && isStalled(step)
+                && isCheckDue(step, CHECK_AGAIN)
+                && step.mayTry()) {
+            step.begin(new ServerWork.RepairWal(
+                    server.lastPoll().replayed(), server.lastPoll().position(), others(step)));
         }
     }
 
-    private static boolean isStalled(Turn turn) {
-        var server = turn.server;
-        var seen = server.seen();
+    private static boolean isStalled(StepContext step) {
+        var server = step.server;
+        var seen = server.lastPoll();
         if (seen.state() == ServerState.STARTING) {
-            return server.following().isEmpty() && turn.isDue(server.sinceNanos() + STALLED.toNanos());
+            return server.following().isEmpty() && step.isDue(server.sinceNanos() + STALLED.toNanos());
         }
         return seen.startupIs(PostgresReport.Startup.WAITING_FOR_WAL)
                 && (server.storage().wal().endLost
                         ? !isStreaming(seen)
                         : !seen.replayed().equals(seen.position())
-                                && turn.isDue(server.appliedNanos() + STALLED.toNanos()));
+                                && step.isDue(server.appliedNanos() + STALLED.toNanos()));
     }
 
-    private static boolean isCheckDue(Turn turn, Duration pause) {
-        return turn.server
+    private static boolean isCheckDue(StepContext step, Duration pause) {
+        return step.server
                 .storage()
                 .wal()
                 .checkedNanos
-                .map(last -> turn.isDue(last + pause.toNanos()))
+                .map(last -> step.isDue(last + pause.toNanos()))
                 .orElse(true);
     }
 
@@ -156,39 +156,39 @@ record WalIntegrity(
      *
      * @param now whether nothing else is waited for; members that were down at an earlier check are asked again then
      */
-    static boolean mayStartPrimary(Turn turn, Assignment.Lead goal, boolean now) {
-        var wal = turn.server.storage().wal();
+    static boolean mayStartPrimary(StepContext step, Assignment.Lead goal, boolean now) {
+        var wal = step.server.storage().wal();
         var isChecked = wal.checkedNanos
-                .filter(at -> !now || !turn.hasCome(at + VERIFIED_FOR.toNanos()))
+                .filter(at -> !now || !step.hasCome(at + VERIFIED_FOR.toNanos()))
                 .isPresent();
         if (goal.mayInitialize() || goal.restored().isPresent() || (isChecked && wal.damage.isEmpty())) {
             return true;
         }
-        if (turn.duty.side().isEmpty() && (wal.damage.isEmpty() || isCheckDue(turn, VERIFY_AGAIN))) {
-            set(turn, wal.with().verifying(true).endLost(false).restarts(0).build());
-            turn.serve(new ServerWork.VerifyWal(others(turn)));
+        if (step.work.background().isEmpty() && (wal.damage.isEmpty() || isCheckDue(step, VERIFY_AGAIN))) {
+            set(step, wal.with().verifying(true).endLost(false).restarts(0).build());
+            step.begin(new ServerWork.VerifyWal(others(step)));
         }
-        wal.damage.ifPresent(_ -> turn.blockedBy("not started as primary"));
+        wal.damage.ifPresent(_ -> step.blockedBy("not started as primary"));
         return false;
     }
 
     /** Whether the order to lead names the end of the readable WAL, as a forced failover to a damaged primary does. */
-    static boolean isLossAccepted(Turn turn, Assignment.Lead goal) {
+    static boolean isLossAccepted(StepContext step, Assignment.Lead goal) {
         return goal.notBefore().isPresent()
-                && damage(turn).flatMap(WalDamage::readable).equals(goal.notBefore());
+                && damage(step).flatMap(WalDamage::readable).equals(goal.notBefore());
     }
 
     /** Set if it is to lead on with a data directory from before its promotion. */
-    static Optional<WalDamage> olderCopy(Turn turn) {
-        if (!(turn.pledge.assignment().orElse(null) instanceof Assignment.Lead goal) || turn.server.mayWrite()) {
+    static Optional<WalDamage> olderCopy(StepContext step) {
+        if (!(step.persisted.assignment().orElse(null) instanceof Assignment.Lead goal) || step.server.mayWrite()) {
             return Optional.empty();
         }
-        var timeline = turn.server.isUp()
-                ? turn.server.seen().timeline()
-                : turn.server.data().map(DataDirectory.Present::timeline);
-        var readable = turn.server.isUp() ? turn.server.seen().replayed() : turn.server.endOfWal();
+        var timeline = step.server.isUp()
+                ? step.server.lastPoll().timeline()
+                : step.server.data().map(DataDirectory.Present::timeline);
+        var readable = step.server.isUp() ? step.server.lastPoll().replayed() : step.server.endOfWal();
         return goal.history()
-                .filter(_ -> goal.system().filter(turn.server::isForeignTo).isEmpty())
+                .filter(_ -> goal.system().filter(step.server::isForeignTo).isEmpty())
                 .flatMap(history -> timeline.filter(own -> own.compareTo(history.timeline()) < 0)
                         .map(own -> new WalDamage(
                                 readable,
@@ -196,9 +196,9 @@ record WalIntegrity(
                                         .formatted(own, history.timeline()))));
     }
 
-    static void checked(Turn turn, ServerWork work, WalStorage.Check check) {
-        var wal = turn.server.storage().wal();
-        if (work instanceof ServerWork.VerifyWal ? wal.verifying : turn.server.isUp()) {
+    static void checked(StepContext step, ServerWork work, WalStorage.Check check) {
+        var wal = step.server.storage().wal();
+        if (work instanceof ServerWork.VerifyWal ? wal.verifying : step.server.isUp()) {
             var damage = check instanceof WalStorage.Check.Damaged(var found)
                     ? wal.damage
                             .filter(known -> known.readable().equals(found.readable()))
@@ -206,61 +206,61 @@ record WalIntegrity(
                     : Optional.<WalDamage>empty();
             var successor =
                     check instanceof WalStorage.Check.Replaced(var timeline) ? Optional.of(timeline) : wal.successor;
-            set(turn, new WalIntegrity(damage, false, Optional.of(turn.now), wal.endLost, wal.restarts, successor));
+            set(step, new WalIntegrity(damage, false, Optional.of(step.now), wal.endLost, wal.restarts, successor));
         }
     }
 
     /** What is reported. */
-    static Optional<WalDamage> damage(Turn turn) {
-        return turn.server
+    static Optional<WalDamage> damage(StepContext step) {
+        return step.server
                 .storage()
                 .wal()
                 .damage
-                .or(() -> olderCopy(turn))
-                .or(() -> whyStopped(turn).map(cause -> new WalDamage(Optional.empty(), cause)));
+                .or(() -> olderCopy(step))
+                .or(() -> whyStopped(step).map(cause -> new WalDamage(Optional.empty(), cause)));
     }
 
-    private static Optional<String> whyStopped(Turn turn) {
-        var server = turn.server;
+    private static Optional<String> whyStopped(StepContext step) {
+        var server = step.server;
         if (!server.isDown() || server.data().isEmpty()) {
             return Optional.empty();
         }
-        if (server.endSought()
+        if (server.endOfWalSearched()
                 && server.endOfWal().isEmpty()
                 && TestedVersions.isTested(server.data().orElseThrow().version())) {
             return Optional.of("the end of its WAL is missing or unreadable");
         }
-        return server.seen()
+        return server.lastPoll()
                 .failure()
                 .filter(error ->
                         ServerErrors.isQuoted(error) && server.data().orElseThrow().standby())
                 .filter(_ -> server.crashed()
-                        && turn.repair.failures() >= CRASHES
-                        && Shortages.of(server.seen()).isEmpty())
+                        && step.rejoin.failures() >= CRASHES
+                        && ResourceChecks.of(server.lastPoll()).isEmpty())
                 .map("recovery keeps failing; PostgreSQL: %s"::formatted);
     }
 
     /** The servers that may have the same WAL. */
-    static List<Upstream> others(Turn turn) {
-        var members = turn.config.members().stream()
-                .filter(member -> !member.instance().equals(turn.config.instance()))
+    static List<Upstream> others(StepContext step) {
+        var members = step.config.members().stream()
+                .filter(member -> !member.instance().equals(step.config.instance()))
                 .map(member -> new Upstream(
                         member.instance().value(),
                         member.address(),
-                        turn.config.settings().port()));
+                        step.config.settings().port()));
         return Stream.concat(
                         members,
-                        turn
+                        step
                                 .server
                                 .following()
-                                .filter(upstream -> turn.config.members().stream()
+                                .filter(upstream -> step.config.members().stream()
                                         .noneMatch(member ->
                                                 member.instance().value().equals(upstream.instance())))
                                 .stream())
                 .toList();
     }
 
-    private static void set(Turn turn, WalIntegrity next) {
-        ServerNews.storageChanged(turn, turn.server.storage().withWal(next));
+    private static void set(StepContext step, WalIntegrity next) {
+        ServerViewUpdater.storageChanged(step, step.server.storage().withWal(next));
     }
 }

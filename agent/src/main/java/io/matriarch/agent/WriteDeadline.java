@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.protocol.Withers;
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.internal.deadman.Waiver;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
@@ -43,25 +43,25 @@ record WriteDeadline(
     }
 
     /** What a new agent concludes. Without a watchdog it cannot know how much time was left, so it freezes the primary at once. */
-    static WriteDeadline found(Pledge pledge, Vigil vigil, long now) {
-        var freezes = vigil instanceof Vigil.Guard guard && guard.freezeNanos() > 0;
-        var primaryOf = goal(pledge)
-                .flatMap(goal -> pledge.lease()
+    static WriteDeadline atStart(PersistedState persisted, WatchdogDeadline watchdogDeadline, long now) {
+        var freezes = watchdogDeadline instanceof WatchdogDeadline.Armed guard && guard.freezeNanos() > 0;
+        var primaryOf = goal(persisted)
+                .flatMap(goal -> persisted.lease()
                         .map(LeaseHandle::epoch)
-                        .or(() -> pledge.waiver().map(Waiver::epoch))
+                        .or(() -> persisted.waiver().map(Waiver::epoch))
                         .or(() -> Optional.of(goal.epoch()).filter(_ -> freezes)));
-        Optional<Long> frozenSince = switch (vigil) {
-            case Vigil.Guard guard -> Optional.of(guard.untilNanos()).filter(until -> now - until >= 0);
-            case Vigil.Rest _ -> Optional.empty();
-            case Vigil.Unwatched _ ->
+        Optional<Long> frozenSince = switch (watchdogDeadline) {
+            case WatchdogDeadline.Armed guard -> Optional.of(guard.untilNanos()).filter(until -> now - until >= 0);
+            case WatchdogDeadline.Disarmed _ -> Optional.empty();
+            case WatchdogDeadline.NoWatchdog _ ->
                 Optional.of(now)
-                        .filter(_ -> primaryOf.equals(Optional.of(pledge.accepted()))
-                                && pledge.waiver().isEmpty());
+                        .filter(_ -> primaryOf.equals(Optional.of(persisted.accepted()))
+                                && persisted.waiver().isEmpty());
         };
         // The previous agent may have died between removing its waiver and arming the watchdog.
-        var lastWaiver = pledge.waiver()
+        var lastWaiver = persisted.waiver()
                 .or(() -> primaryOf
-                        .filter(_ -> vigil instanceof Vigil.Rest)
+                        .filter(_ -> watchdogDeadline instanceof WatchdogDeadline.Disarmed)
                         .map(epoch -> new Waiver(epoch, StandbySet.NONE)));
         return new WriteDeadline(primaryOf, frozenSince, false, lastWaiver, now, 0);
     }
@@ -80,81 +80,81 @@ record WriteDeadline(
         return new WriteDeadline(Optional.empty(), Optional.empty(), false, lastWaiver, awakeSince, 0);
     }
 
-    static void agentWoke(Turn turn) {
-        var own = turn.server.deadline();
-        ServerNews.deadlineChanged(
-                turn,
-                own.withAwakeSince(turn.now));
+    static void agentWoke(StepContext step) {
+        var own = step.server.deadline();
+        ServerViewUpdater.deadlineChanged(
+                step,
+                own.withAwakeSince(step.now));
         if (own.isFrozen()) {
-            SiteLink.askAgain(turn);
+            SiteLink.askAgain(step);
         }
     }
 
-    static void acknowledged(Turn turn) {
-        setArmed(turn, true, turn.server.deadline().lastWaiver);
+    static void acknowledged(StepContext step) {
+        setArmed(step, true, step.server.deadline().lastWaiver);
     }
 
     /** The server is killed instead of frozen from now on, and is never thawed. */
-    static void leadershipEnded(Turn turn) {
-        setPrimaryOf(turn, Optional.empty());
+    static void leadershipEnded(StepContext step) {
+        setPrimaryOf(step, Optional.empty());
     }
 
     /** Runs in every step before anything is asked of etcd or done to the server, and again afterwards. */
-    static void update(Turn turn) {
-        if (!turn.server.mayWrite()) {
-            ServerNews.deadlineChanged(turn, turn.server.deadline().withoutServer());
+    static void update(StepContext step) {
+        if (!step.server.mayWrite()) {
+            ServerViewUpdater.deadlineChanged(step, step.server.deadline().withoutServer());
         }
-        if (turn.server.seen().isWritable()
-                && !turn.server.deadline().isFrozen()
-                && turn.duty.kill().isEmpty()
-                && turn.hasAuthorityFor(turn.pledge.accepted())) {
-            setPrimaryOf(turn, Optional.of(turn.pledge.accepted()));
+        if (step.server.lastPoll().isWritable()
+                && !step.server.deadline().isFrozen()
+                && step.work.kill().isEmpty()
+                && step.mayWriteIn(step.persisted.accepted())) {
+            setPrimaryOf(step, Optional.of(step.persisted.accepted()));
         }
-        updateWaiver(turn);
-        if (turn.server.deadline().isFrozen()) {
-            if (mayThaw(turn)) {
-                thaw(turn);
+        updateWaiver(step);
+        if (step.server.deadline().isFrozen()) {
+            if (mayThaw(step)) {
+                thaw(step);
             }
-        } else if (turn.server.mayWrite() && (hasPassed(turn) || endsWhileFrozenEarly(turn))) {
-            freeze(turn);
+        } else if (step.server.mayWrite() && (hasPassed(step) || endsWhileFrozenEarly(step))) {
+            freeze(step);
         }
-        var own = turn.server.deadline();
-        var freezeNanos = mayFreeze(turn) ? longestFreeze(turn.config).toNanos() : 0;
-        ServerNews.deadlineChanged(
-                turn,
+        var own = step.server.deadline();
+        var freezeNanos = mayFreeze(step) ? longestFreeze(step.config).toNanos() : 0;
+        ServerViewUpdater.deadlineChanged(
+                step,
                 own.withFreezeNanos(freezeNanos));
     }
 
     // Freezing
 
     /** W2: under a waiver, an agent that has just started or woken tries a heartbeat write first. */
-    private static boolean hasPassed(Turn turn) {
-        if (!turn.isWatchdogResting()) {
-            return turn.isDue(turn.deadlineNanos());
+    private static boolean hasPassed(StepContext step) {
+        if (!step.isWatchdogDisarmed()) {
+            return step.isDue(step.deadlineNanos());
         }
-        return !isOnlyMember(turn) && turn.isDue(latestNanos(turn));
+        return !isOnlyMember(step) && step.isDue(latestNanos(step));
     }
 
     /** The deadline under a waiver. Any other is no later. */
-    static long latestNanos(Turn turn) {
-        var deadline = turn.deadlineNanos();
-        var afterWaking = LeaseKeeping.authorityOf(
-                turn, turn.server.deadline().awakeSince, turn.config.lease().ttl());
+    static long latestNanos(StepContext step) {
+        var deadline = step.deadlineNanos();
+        var afterWaking = LeaseRules.deadlineAfter(
+                step, step.server.deadline().awakeSince, step.config.lease().ttl());
         return afterWaking - deadline > 0 ? afterWaking : deadline;
     }
 
     /** W5 holds for an early freeze too: a server that cannot go on in its epoch is killed without a thaw. */
-    private static boolean endsWhileFrozenEarly(Turn turn) {
-        return turn.isolation.isFrozen() && !mayFreeze(turn);
+    private static boolean endsWhileFrozenEarly(StepContext step) {
+        return step.isolation.isFrozen() && !mayFreeze(step);
     }
 
     /** Only a primary that could go on in its epoch is worth keeping. A shutdown would send it SIGCONT. */
-    static boolean mayFreeze(Turn turn) {
-        return turn.server.mayWrite()
-                && !turn.server.doomed()
-                && !turn.duty.isStopping()
-                && goal(turn.pledge).isPresent()
-                && turn.server.deadline().primaryOf.equals(Optional.of(turn.pledge.accepted()));
+    static boolean mayFreeze(StepContext step) {
+        return step.server.mayWrite()
+                && !step.server.mustKill()
+                && !step.work.isStopping()
+                && goal(step.persisted).isPresent()
+                && step.server.deadline().primaryOf.equals(Optional.of(step.persisted.accepted()));
     }
 
     /** Clients of a frozen server hang, so it is killed {@code pg_rto} after the last renewal. */
@@ -165,126 +165,126 @@ record WriteDeadline(
                 : config.settings().rto().minus(lease.ttl()).plus(lease.margin());
     }
 
-    static boolean isTimeToKill(Turn turn) {
-        var own = turn.server.deadline();
+    static boolean isTimeToKill(StepContext step) {
+        var own = step.server.deadline();
         return own.frozenSince
-                .filter(since -> turn.isDue(since + own.freezeNanos))
+                .filter(since -> step.isDue(since + own.freezeNanos))
                 .isPresent();
     }
 
-    private static void freeze(Turn turn) {
-        var own = turn.server.deadline();
-        var since = turn.deadlinePassed();
-        ServerNews.deadlineChanged(
-                turn,
+    private static void freeze(StepContext step) {
+        var own = step.server.deadline();
+        var since = step.deadlinePassed();
+        ServerViewUpdater.deadlineChanged(
+                step,
                 own.with().frozenSince(Optional.of(since)).armed(false).build());
-        updateWaiver(turn);
-        if (mayFreeze(turn)) {
-            ServerNews.frozen(turn);
-            SiteLink.askAgain(turn);
+        updateWaiver(step);
+        if (mayFreeze(step)) {
+            ServerViewUpdater.frozen(step);
+            SiteLink.askAgain(step);
         }
     }
 
     /** W5: the checks of a start. A watchdog continues only a server that it has frozen, so it has to have acknowledged the freeze. */
-    private static boolean mayThaw(Turn turn) {
-        return mayFreeze(turn)
-                && turn.server.deadline().armed
-                && turn.hasAuthorityFor(turn.pledge.accepted())
-                && SiteLink.allowsThaw(turn);
+    private static boolean mayThaw(StepContext step) {
+        return mayFreeze(step)
+                && step.server.deadline().armed
+                && step.mayWriteIn(step.persisted.accepted())
+                && SiteLink.allowsThaw(step);
     }
 
-    private static void thaw(Turn turn) {
-        var own = turn.server.deadline();
-        ServerNews.deadlineChanged(
-                turn,
-                own.with().frozenSince(Optional.empty()).armed(false).awakeSince(turn.now).build());
-        turn.restartDeadline();
-        ServerNews.thawed(turn);
-        Singing.discardFreeze(turn);
+    private static void thaw(StepContext step) {
+        var own = step.server.deadline();
+        ServerViewUpdater.deadlineChanged(
+                step,
+                own.with().frozenSince(Optional.empty()).armed(false).awakeSince(step.now).build());
+        step.restartDeadline();
+        ServerViewUpdater.thawed(step);
+        Heartbeat.discardFreeze(step);
     }
 
     /** W6: whether the server runs although it may have been replaced. */
-    static boolean isUnproven(Turn turn) {
-        return hasOutlivedItsProof(turn) || (reliesOnStandbys(turn) && Singing.awaitsStandbys(turn));
+    static boolean isUnproven(StepContext step) {
+        return hasOutlivedItsProof(step) || (reliesOnStandbys(step) && Heartbeat.awaitsStandbys(step));
     }
 
-    static boolean hasOutlivedItsProof(Turn turn) {
-        return turn.server.deadline().isFrozen()
-                || (reliesOnStandbys(turn) && !turn.hasAuthorityFor(turn.pledge.accepted()));
+    static boolean hasOutlivedItsProof(StepContext step) {
+        return step.server.deadline().isFrozen()
+                || (reliesOnStandbys(step) && !step.mayWriteIn(step.persisted.accepted()));
     }
 
-    private static boolean reliesOnStandbys(Turn turn) {
-        return turn.pledge.waiver().isPresent() && !isOnlyMember(turn);
+    private static boolean reliesOnStandbys(StepContext step) {
+        return step.persisted.waiver().isPresent() && !isOnlyMember(step);
     }
 
     // The waiver
 
-    static boolean isOnlyMember(Turn turn) {
-        return turn.pledge
+    static boolean isOnlyMember(StepContext step) {
+        return step.persisted
                 .waiver()
                 .filter(waiver -> waiver.standbys().isEmpty())
                 .isPresent();
     }
 
     /** W3: while this holds, nothing is done that makes others rely on the lease. */
-    static boolean isBeingArmed(Turn turn) {
-        return turn.pledge.waiver().isEmpty()
-                && turn.server.deadline().lastWaiver.isPresent();
+    static boolean isBeingArmed(StepContext step) {
+        return step.persisted.waiver().isEmpty()
+                && step.server.deadline().lastWaiver.isPresent();
     }
 
     /** W3: no other member joins while the agent reports this. */
-    static boolean mayRunAsOnlyMember(Turn turn) {
-        return turn.server
+    static boolean mayRunAsOnlyMember(StepContext step) {
+        return step.server
                 .deadline()
                 .lastWaiver
                 .filter(waiver -> waiver.standbys().isEmpty())
                 .isPresent();
     }
 
-    private static void updateWaiver(Turn turn) {
-        if (isBeingArmed(turn)) {
-            var mayBeOnDisk = turn.saved.waiver().isPresent()
-                    || turn.watch
+    private static void updateWaiver(StepContext step) {
+        if (isBeingArmed(step)) {
+            var mayBeOnDisk = step.saved.waiver().isPresent()
+                    || step.reporting
                             .saving()
-                            .flatMap(saving -> saving.pledge().waiver())
+                            .flatMap(saving -> saving.persisted().waiver())
                             .isPresent();
-            var armed = turn.server.deadline().armed;
-            if (mayBeOnDisk || (turn.server.mayWrite() && !armed)) {
+            var armed = step.server.deadline().armed;
+            if (mayBeOnDisk || (step.server.mayWrite() && !armed)) {
                 return;
             }
-            setArmed(turn, armed, Optional.empty());
+            setArmed(step, armed, Optional.empty());
         }
-        var before = turn.pledge.waiver();
-        var next = waiver(turn);
+        var before = step.persisted.waiver();
+        var next = waiver(step);
         if (!next.equals(before)) {
-            if (isOnlyMember(turn)) {
-                Singing.failsafeWithdrawn(turn);
+            if (isOnlyMember(step)) {
+                Heartbeat.failsafeWithdrawn(step);
             }
-            PersistentState.waiverChanged(turn, next);
+            PersistedStateUpdater.waiverChanged(step, next);
             // A watchdog that has not rested yet is still armed.
-            setArmed(turn, turn.hasDeadline() && turn.server.deadline().armed, next.or(() -> before));
+            setArmed(step, step.hasDeadline() && step.server.deadline().armed, next.or(() -> before));
         }
     }
 
     /** W1. A waiver begins under the leader key, and does not turn from one kind into the other. */
-    private static Optional<Waiver> waiver(Turn turn) {
-        var goal = goal(turn.pledge).filter(lead -> lead.waiver().isPresent()).orElse(null);
+    private static Optional<Waiver> waiver(StepContext step) {
+        var goal = goal(step.persisted).filter(lead -> lead.waiver().isPresent()).orElse(null);
         if (goal == null
-                || !mayFreeze(turn)
-                || turn.server.deadline().isFrozen()
-                || SitePair.isIn(turn.config.settings())) {
+                || !mayFreeze(step)
+                || step.server.deadline().isFrozen()
+                || SitePair.isIn(step.config.settings())) {
             return Optional.empty();
         }
-        var present = turn.pledge.waiver();
-        var mayBegin = turn.server.deadline().armed
-                && turn.server.seen().isWritable()
-                && turn.holding.isFor(goal.epoch(), turn.now);
+        var present = step.persisted.waiver();
+        var mayBegin = step.server.deadline().armed
+                && step.server.lastPoll().isWritable()
+                && step.lease.isFor(goal.epoch(), step.now);
         var standbys = switch (goal.waiver().orElseThrow()) {
             case ONLY_MEMBER ->
                 Optional.of(StandbySet.NONE)
-                        .filter(_ -> turn.config.members().stream()
-                                .allMatch(member -> member.instance().equals(turn.config.instance())));
-            case SYNCHRONOUS_STANDBYS -> synchronousStandbys(turn, goal);
+                        .filter(_ -> step.config.members().stream()
+                                .allMatch(member -> member.instance().equals(step.config.instance())));
+            case SYNCHRONOUS_STANDBYS -> synchronousStandbys(step, goal);
         };
         return standbys.filter(set -> present.map(old -> old.epoch().equals(goal.epoch())
                                 && old.standbys().isEmpty() == set.isEmpty())
@@ -293,38 +293,38 @@ record WriteDeadline(
     }
 
     /** Until etcd has answered, the persisted waiver shows that no empty set is in force. */
-    private static Optional<StandbySet> synchronousStandbys(Turn turn, Lead goal) {
-        var persisted = turn.pledge.waiver().map(Waiver::standbys).filter(set -> !set.isEmpty());
-        if (!turn.acknowledging.known()) {
+    private static Optional<StandbySet> synchronousStandbys(StepContext step, Lead goal) {
+        var persisted = step.persisted.waiver().map(Waiver::standbys).filter(set -> !set.isEmpty());
+        if (!step.sync.known()) {
             return persisted;
         }
-        return turn.acknowledging
+        return step.sync
                 .recordedFor(goal.epoch())
                 .map(StoredStandbys::record)
                 .filter(record -> !record.inForce().contains(StandbySet.NONE))
-                .map(record -> turn.acknowledging.counts(goal.epoch(), record.current())
+                .map(record -> step.sync.isApplied(goal.epoch(), record.current())
                         ? record.current()
                         : persisted.orElse(record.current()));
     }
 
-    private static Optional<Lead> goal(Pledge pledge) {
-        return pledge.assignment().orElse(null) instanceof Lead lead
+    private static Optional<Lead> goal(PersistedState persisted) {
+        return persisted.assignment().orElse(null) instanceof Lead lead
                         && lead.upstream().isEmpty()
                 ? Optional.of(lead)
                 : Optional.empty();
     }
 
-    private static void setPrimaryOf(Turn turn, Optional<Epoch> epoch) {
-        var own = turn.server.deadline();
-        ServerNews.deadlineChanged(
-                turn,
+    private static void setPrimaryOf(StepContext step, Optional<Epoch> epoch) {
+        var own = step.server.deadline();
+        ServerViewUpdater.deadlineChanged(
+                step,
                 own.withPrimaryOf(epoch));
     }
 
-    private static void setArmed(Turn turn, boolean armed, Optional<Waiver> lastWaiver) {
-        var own = turn.server.deadline();
-        ServerNews.deadlineChanged(
-                turn,
+    private static void setArmed(StepContext step, boolean armed, Optional<Waiver> lastWaiver) {
+        var own = step.server.deadline();
+        ServerViewUpdater.deadlineChanged(
+                step,
                 own.with().armed(armed).lastWaiver(lastWaiver).build());
     }
 }

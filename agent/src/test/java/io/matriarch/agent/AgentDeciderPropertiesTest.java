@@ -34,12 +34,12 @@ class AgentDeciderPropertiesTest {
                         .as("authority left, or a kill under way")
                         .satisfiesAnyOf(
                                 left -> assertThat(left).isPositive(),
-                                _ -> assertThat(world.state.duty().kill()).isPresent(),
-                                _ -> assertThat(world.state.duty().killNotBefore() - world.now)
+                                _ -> assertThat(world.state.work().kill()).isPresent(),
+                                _ -> assertThat(world.state.work().killNotBefore() - world.now)
                                         .isPositive());
             }
             assertThat(world.state.saved().accepted())
-                    .isLessThanOrEqualTo(world.state.pledge().accepted());
+                    .isLessThanOrEqualTo(world.state.persisted().accepted());
         }
     }
 

@@ -54,14 +54,14 @@ class AgentDeciderTest {
     void whatAnOrchestratorDeclaresCountsUntilAnotherHasAttached() {
         var config = AgentWorld.config();
         var settings = config.settings();
-        var other = AgentWorld.config(settings.withBounds(settings.rto(), 0));
+        var other = AgentWorld.config(settings.withRtoAndRpo(settings.rto(), 0));
         var world = new AgentWorld().attached().told(new ToAgent.Configure(other));
         assertThat(world.state.config()).isEqualTo(other);
 
         world.step(new Input.ChannelOpened(AgentWorld.CHANNEL + 1));
         world.step(new Input.Received(AgentWorld.CHANNEL + 1, new ToAgent.Configure(config)));
         assertThat(world.told(new ToAgent.Configure(other)).state.config()).isEqualTo(config);
-        assertThat(world.actions).contains(new Action.HangUp(AgentWorld.CHANNEL));
+        assertThat(world.actions).contains(new Action.CloseChannel(AgentWorld.CHANNEL));
     }
 
     @Test
@@ -284,7 +284,7 @@ class AgentDeciderTest {
                 .told(new Assignment.Detach(new Epoch(3)))
                 .settles();
         assertThat(world.works()).isEmpty();
-        assertThat(world.report().saysTheSameAs(before)).isTrue();
+        assertThat(world.report().differsOnlyInNumbers(before)).isTrue();
 
         world.told(rest(3)).settles();
         assertThat(world.works()).contains("Stop");
@@ -345,7 +345,7 @@ class AgentDeciderTest {
                 .settles()
                 .forgetsActions();
         world.runs(Duration.ofSeconds(10));
-        assertThat(done(world, Action.Tell.class)).isBetween(9L, 11L);
+        assertThat(done(world, Action.Report.class)).isBetween(9L, 11L);
         world.forgetsActions().streams = false;
         world.runs(Duration.ofMillis(600));
         assertThat(world.postgres().upstream().orElseThrow().streaming()).isFalse();

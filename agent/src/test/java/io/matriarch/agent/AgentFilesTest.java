@@ -31,14 +31,14 @@ class AgentFilesTest {
 
     @Test
     void keepThePledgeFromOneAgentToTheNext() throws IOException {
-        var pledge = AgentWorld.pledge(AgentWorld.lead(7), 4711)
+        var persisted = AgentWorld.persisted(AgentWorld.lead(7), 4711)
                 .withOutcome(new AgentReport.Outcome(new OperationId("op-1"), Optional.of("no")));
         try (var files = open()) {
-            assertThat(files.pledge()).isEqualTo(Pledge.NONE);
-            files.keep(pledge);
+            assertThat(files.persistedState()).isEqualTo(PersistedState.NONE);
+            files.save(persisted);
         }
         try (var files = open()) {
-            assertThat(files.pledge()).isEqualTo(pledge);
+            assertThat(files.persistedState()).isEqualTo(persisted);
         }
     }
 
@@ -46,7 +46,7 @@ class AgentFilesTest {
     void refuseToForgetAPledgeThatCannotBeRead() throws IOException {
         try (var files = open()) {
             Files.writeString(file("state.json"), "{\"accep");
-            assertThatThrownBy(files::pledge).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(files::persistedState).isInstanceOf(IllegalArgumentException.class);
         }
     }
 
@@ -61,8 +61,8 @@ class AgentFilesTest {
     @Test
     void canBeReadByNobodyElse() throws IOException {
         try (var files = open()) {
-            files.keep(AgentWorld.config());
-            files.keep(Pledge.NONE);
+            files.save(AgentWorld.config());
+            files.save(PersistedState.NONE);
             for (var name : java.util.List.of("config.json", "state.json")) {
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file(name))))
                         .isEqualTo("rw-------");

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.AgentProcesses.Agent;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
@@ -17,7 +17,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestEtcd;
 import java.io.IOException;
@@ -88,7 +88,7 @@ class AgentIT {
                         config.settings().port(),
                         ready,
                         Optional.of(system))
-                .withHistory(Optional.of(new RecordedHistory(new Timeline(1), Optional.empty(), Optional.empty(), Optional.of(GivenUp.everything(system)), Optional.empty())));
+                .withHistory(Optional.of(new RecordedHistory(new Timeline(1), Optional.empty(), Optional.empty(), Optional.of(DiscardableWal.everything(system)), Optional.empty())));
     }
 
     private static SystemIdentifier system(Agent agent) throws InterruptedException {
@@ -360,7 +360,7 @@ class AgentIT {
 
         etcd.freeze();
         var until = System.nanoTime() + EXPIRING.ttl().toNanos();
-        var asked = Optional.<Appeal>empty();
+        var asked = Optional.<FailsafeRequest>empty();
         while (System.nanoTime() - until < 0) {
             asked = Optional.of(promised(one, others, asked));
             assertThat(one.accepts("INSERT INTO t VALUES (1)")).isTrue();
@@ -372,14 +372,14 @@ class AgentIT {
         one.channel()
                 .awaitReport(
                         LIMIT,
-                        report -> report.appeal().filter(Appeal::withdrawn).isPresent());
+                        report -> report.appeal().filter(FailsafeRequest::withdrawn).isPresent());
         assertThat(etcd.ctl("get", "/pg/pg-agents/leader", "--print-value-only"))
                 .isEqualTo("pg-agents-1");
         assertThat(one.postmaster()).isEqualTo(postmaster);
     }
 
     /** Carries the next question to the others, and their answers back. */
-    private static Appeal promised(Agent leader, List<Agent> others, Optional<Appeal> before) throws Exception {
+    private static FailsafeRequest promised(Agent leader, List<Agent> others, Optional<FailsafeRequest> before) throws Exception {
         var next = leader.channel()
                 .awaitReport(
                         LIMIT,
@@ -405,7 +405,7 @@ class AgentIT {
         var one = leader();
         assertThat(one.accepts("CREATE TABLE t (i int)")).isTrue();
         var copy = agents.copying(one, 2).start();
-        var outside = copy.config.settings().inside().upstream();
+        var outside = copy.config.settings().databaseSettings().upstream();
         copy.channel()
                 .say(new ToAgent.Assign(new Assignment.Lead(
                         new Epoch(1),
@@ -415,7 +415,7 @@ class AgentIT {
                         Optional.empty(),
                         Optional.empty(),
                         outside)));
-        copy.channel().awaitReport(LIMIT, report -> report.holdsAsStandby() && streams(report));
+        copy.channel().awaitReport(LIMIT, report -> report.holdsKeyAsStandby() && streams(report));
         assertThat(copy.accepts("SELECT * FROM t")).isTrue();
         assertThat(copy.accepts("INSERT INTO t VALUES (1)")).isFalse();
         Eventually.asserting(LIMIT, () -> {

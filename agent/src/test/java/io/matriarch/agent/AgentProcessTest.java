@@ -13,12 +13,12 @@ import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.IntegrityWork;
-import io.matriarch.agent.sidecar.AddressKeeper;
+import io.matriarch.agent.sidecar.VirtualIpKeeper;
 import io.matriarch.agent.sidecar.PoolerExporter;
-import io.matriarch.agent.sidecar.SidecarKeeper;
+import io.matriarch.agent.sidecar.SidecarSupervisor;
 import io.matriarch.agent.sidecar.TestSidecars;
-import io.matriarch.agent.sidecar.Troubles;
-import io.matriarch.lease.EtcdAddressKey;
+import io.matriarch.agent.sidecar.Conditions;
+import io.matriarch.lease.EtcdVirtualIpKey;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.ArchiveReport;
@@ -32,8 +32,8 @@ import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.SidecarSettings;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
@@ -60,9 +60,9 @@ class AgentProcessTest {
 
     private final FakePostgres server = new FakePostgres();
     private final FakeLease lease = new FakeLease();
-    private final FakeGuardian guardian = new FakeGuardian();
-    private final CompletableFuture<SidecarKeeper> keeper = new CompletableFuture<>();
-    private Periphery periphery = Periphery.NONE;
+    private final FakeWatchdog watchdog = new FakeWatchdog();
+    private final CompletableFuture<SidecarSupervisor> keeper = new CompletableFuture<>();
+    private SidecarSettings periphery = SidecarSettings.NONE;
     private volatile Consumer<AgentConfig> onStep = _ -> {};
 
     AgentProcessTest(@TempDir Path base) {
@@ -73,12 +73,12 @@ class AgentProcessTest {
     @SuppressWarnings("NullAway")
     private static final class BrokenBackups implements Backups {
         @Override
-        public ArchiveReport look(ServerSettings settings, boolean leads) {
+        public ArchiveReport inspect(ServerSettings settings, boolean leads) {
             return null;
         }
 
         @Override
-        public Outcome restore(ServerSettings settings, OperationId id, Restoration to, Consumer<Progress> progress) {
+        public Outcome restore(ServerSettings settings, OperationId id, RestoreSpec to, Consumer<Progress> progress) {
             return null;
         }
 
@@ -134,20 +134,20 @@ class AgentProcessTest {
 
     private AgentLoop.End live(LeaseTimings timings, Ticker ticker, CompletableFuture<Runnable> started)
             throws Exception {
-        var troubles = new Troubles();
-        try (var failures = new Failures(troubles.of(Condition.Code.INTERNAL_ERROR));
+        var conditions = new Conditions();
+        try (var failures = new Failures(conditions.of(Condition.Code.INTERNAL_ERROR));
                 var files = AgentFiles.open(base, AgentWorld.SELF);
-                var sidecars = new SidecarKeeper(TestSidecars.home(base), OsAccount.ofThisProcess(), new Waiting(ticker, Pause.real()), troubles);
-                var claims = new EtcdAddressKey(
+                var sidecars = new SidecarSupervisor(TestSidecars.home(base), OsAccount.ofThisProcess(), new Waiting(ticker, Pause.real()), conditions);
+                var claims = new EtcdVirtualIpKey(
                         List.of("http://127.0.0.1:1"),
                         new EtcdAdmission(EtcdAccess.OPEN),
                         "/pg/",
                         AgentWorld.SELF,
                         ticker);
-                var address = new AddressKeeper(AgentWorld.SELF, claims, ticker, troubles);
-                var poolers = new PoolerExporter(base, new Waiting(ticker, Pause.real()), troubles);
-                var space = new EtcdUpkeep(lease, claims::compacts, troubles, ticker, Pause.real());
-                var logs = LogShipper.start(base, InstantSource.system(), Pause.real(), troubles);
+                var address = new VirtualIpKeeper(AgentWorld.SELF, claims, ticker, conditions);
+                var poolers = new PoolerExporter(base, new Waiting(ticker, Pause.real()), conditions);
+                var space = new EtcdMaintenance(lease, claims::compacts, conditions, ticker, Pause.real());
+                var logs = LogShipper.start(base, InstantSource.system(), Pause.real(), conditions);
                 var extensions = ExtensionInstaller.start(base, _ -> {})) {
             var process = new AgentProcess(
                     config(timings),
@@ -156,10 +156,10 @@ class AgentProcessTest {
                     new BrokenBackups(),
                     lease,
                     config -> onStep.accept(config),
-                    guardian,
+                    watchdog,
                     new IdentityGuard(base, config(timings), new Waiting(ticker, Pause.real())),
-                    new Around(
-                            sidecars, address, poolers, logs, extensions, space, new Callbacks((_, _) -> {}), troubles),
+                    new SideFeatures(
+                            sidecars, address, poolers, logs, extensions, space, new Callbacks((_, _) -> {}), conditions),
                     base,
                     "build",
                     ticker,
@@ -273,13 +273,13 @@ class AgentProcessTest {
 
     @Test
     void startsNothingThatMayWriteWithoutADeadman() throws Exception {
-        guardian.there = false;
+        watchdog.there = false;
         try (var agent = run()) {
             agent.channel.say(new ToAgent.Assign(AgentWorld.bootstrap(1)));
             agent.channel.awaitReport(
                     LIMIT, seen -> seen.obstacle().orElse("").contains("waiting for the watchdog process"));
             assertThat(server.isWritable()).isFalse();
-            guardian.there = true;
+            watchdog.there = true;
             agent.channel.awaitReport(LIMIT, seen -> seen.postgres().isWritable());
         }
     }
@@ -316,7 +316,7 @@ class AgentProcessTest {
 
     @Test
     void reportsASideFeatureThatThrowsInsideAStepAndKeepsRenewing() throws Exception {
-        periphery = Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL));
+        periphery = SidecarSettings.NONE.withBackups(Optional.of(BackupSpec.LOCAL));
         try (var agent = primary()) {
             agent.channel.awaitReport(
                     LIMIT,
@@ -358,7 +358,7 @@ class AgentProcessTest {
     @ValueSource(booleans = {true, false})
     void exitsWhenAPrimarysPollThrowsAndKillsOnlyWithoutAWatchdog(boolean hasWatchdog) throws Exception {
         try (var agent = primary()) {
-            guardian.there = hasWatchdog;
+            watchdog.there = hasWatchdog;
             server.onPoll = AgentProcessTest::bug;
 
             assertThat(agent.end).succeedsWithin(LIMIT).isEqualTo(AgentLoop.End.BROKEN);

@@ -1,7 +1,7 @@
 package io.matriarch.agent;
 
-import io.matriarch.agent.internal.deadman.DeadmanLink;
-import io.matriarch.agent.internal.deadman.DeadmanProcess;
+import io.matriarch.agent.internal.deadman.WatchdogLink;
+import io.matriarch.agent.internal.deadman.WatchdogProcess;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.json.ProtocolJson;
@@ -14,7 +14,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.runtime.FreePort;
 import io.matriarch.runtime.Pause;
@@ -130,7 +130,7 @@ public final class AgentProcesses implements AutoCloseable {
                         source.binDirectory(),
                         source.etcdEndpoints(),
                         source.lease(),
-                        source.settings().withInterior(Interior.NONE.from(outside)),
+                        source.settings().withInterior(DatabaseSettings.NONE.from(outside)),
                         List.of(new Member(instance, address)),
                         source.postgresPassword(),
                         source.replicationPassword(),
@@ -202,14 +202,14 @@ public final class AgentProcesses implements AutoCloseable {
 
         /** As the watchdog process has it, on the clock of {@link System#nanoTime}. */
         long writeDeadline() {
-            return DeadmanLink.deadlineAt(home.resolve("agent/deadman.sock"), 0)
+            return WatchdogLink.deadlineAt(home.resolve("agent/deadman.sock"), 0)
                     .filter(deadline -> deadline != 0)
                     .orElseThrow(() -> new AssertionError("the watchdog has no deadline:\n" + story()));
         }
 
         /** A new agent reports the leader key as held before etcd confirms that. Only a renewal moves the deadline further. */
         private void awaitWriteDeadlineAfter(long inherited) {
-            var renewed = Math.max(inherited, System.nanoTime() + Holding.GRACE.toNanos());
+            var renewed = Math.max(inherited, System.nanoTime() + LeaseState.GRACE.toNanos());
             Eventually.within(LIMIT, () -> writeDeadline() > renewed);
         }
 
@@ -423,8 +423,8 @@ public final class AgentProcesses implements AutoCloseable {
                     Thread.currentThread().interrupt();
                 }
             }
-            new DeadmanProcess(home.resolve("agent/deadman.sock"), home.resolve("data"), home.resolve("agent"))
-                    .endAll(new Waiting(Ticker.system(), Pause.real()));
+            new WatchdogProcess(home.resolve("agent/deadman.sock"), home.resolve("data"), home.resolve("agent"))
+                    .killAll(new Waiting(Ticker.system(), Pause.real()));
             if (Files.exists(home.resolve("data/postmaster.pid"))) {
                 killPostmaster();
                 // The children of a frozen server do not notice that the postmaster has died.

@@ -3,7 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.rest.MemberProbeResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -32,7 +32,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.agent.StandbyName;
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -82,11 +82,11 @@ final class AgentWorld {
     int idleWakes;
 
     // The disk
-    Pledge onDisk;
+    PersistedState onDisk;
     boolean diskWorks = true;
 
     // The watchdog
-    Vigil vigil = new Vigil.Unwatched();
+    WatchdogDeadline watchdogDeadline = new WatchdogDeadline.NoWatchdog();
     boolean deadmanAnswers = true;
     private long frozenUntil = now;
 
@@ -181,15 +181,15 @@ final class AgentWorld {
 
     final List<Action.CancelJob> cancelled = new ArrayList<>();
 
-    private final List<Action.Serve> held = new ArrayList<>();
+    private final List<Action.RunWork> held = new ArrayList<>();
 
     AgentWorld() {
-        this(Pledge.NONE);
+        this(PersistedState.NONE);
     }
 
-    AgentWorld(Pledge pledge) {
-        onDisk = pledge;
-        state = AgentState.initial(config(), pledge, vigil, 42, now);
+    AgentWorld(PersistedState persisted) {
+        onDisk = persisted;
+        state = AgentState.initial(config(), persisted, watchdogDeadline, 42, now);
         wakeAt = now;
     }
 
@@ -364,13 +364,13 @@ final class AgentWorld {
         slow.clear();
         var waiting = List.copyOf(held);
         held.clear();
-        waiting.forEach(serve -> after(1, new Input.Ended(serve.id(), perform(serve.work()))));
+        waiting.forEach(serve -> after(1, new Input.WorkEnded(serve.id(), perform(serve.work()))));
         return this;
     }
 
     /** Whether etcd takes what is published. */
     AgentWorld heard(boolean byEtcd) {
-        step(new Input.Heard(byEtcd));
+        step(new Input.PublishingChanged(byEtcd));
         return this;
     }
 
@@ -402,8 +402,8 @@ final class AgentWorld {
             if (event != null && event.at() - now <= 0) {
                 events.remove();
                 step(
-                        event.input() instanceof Input.Sung sung && vigil.isOver(event.at())
-                                ? new Input.Sung(sung.id(), sung.sentNanos(), new Outcome.TimedOut("frozen"))
+                        event.input() instanceof Input.HeartbeatEnded ended && watchdogDeadline.hasPassed(event.at())
+                                ? new Input.HeartbeatEnded(ended.id(), ended.sentNanos(), new Outcome.TimedOut("frozen"))
                                 : event.input());
             } else if (step(new Input.Tick()).actions().isEmpty()) {
                 idleWakes++;
@@ -430,7 +430,7 @@ final class AgentWorld {
         events.clear();
         held.clear();
         actions.clear();
-        state = AgentState.initial(config, onDisk, vigil, 43, now);
+        state = AgentState.initial(config, onDisk, watchdogDeadline, 43, now);
         wakeAt = now;
         return this;
     }
@@ -455,7 +455,7 @@ final class AgentWorld {
     }
 
     boolean isFrozen() {
-        return running.isPresent() && (vigil.isOver(now) || now - frozenUntil < 0);
+        return running.isPresent() && (watchdogDeadline.hasPassed(now) || now - frozenUntil < 0);
     }
 
     /** What was done to the server, without the looks. */
@@ -463,7 +463,7 @@ final class AgentWorld {
         return actions.stream()
                 .flatMap(action -> switch (action) {
                     case Action.Kill _ -> java.util.stream.Stream.of("Kill");
-                    case Action.Serve(var _, var work) ->
+                    case Action.RunWork(var _, var work) ->
                         java.util.stream.Stream.of(work.getClass().getSimpleName());
                     case Action.Call(var _, LeaseCall.Acquire acquire) ->
                         java.util.stream.Stream.of("Acquire " + acquire.epoch());
@@ -517,60 +517,60 @@ final class AgentWorld {
                 }
                 after(
                         5,
-                        new Input.Ended(
+                        new Input.WorkEnded(
                                 id,
                                 new WorkResult.Plain(killWorks ? new Outcome.Done() : new Outcome.Failed("stuck"))));
             }
-            case Action.Serve serve -> {
+            case Action.RunWork serve -> {
                 requireAuthority(serve.work());
                 requireRecord(serve.work());
                 if (slow.stream().anyMatch(kind -> kind.isInstance(serve.work()))) {
                     held.add(serve);
                 } else {
-                    after(1, new Input.Ended(serve.id(), perform(serve.work())));
+                    after(1, new Input.WorkEnded(serve.id(), perform(serve.work())));
                 }
             }
-            case Action.Observe(var id) -> {
+            case Action.Poll(var id) -> {
                 if (!looksHang) {
-                    after(1, new Input.Observed(id, observe()));
+                    after(1, new Input.Polled(id, observe()));
                 }
             }
-            case Action.Sing(var id, var count) -> {
+            case Action.WriteHeartbeat(var id, var count) -> {
                 if (diskCommits && (count.isEmpty() || standbysAcknowledge)) {
-                    after(canaryMillis, new Input.Sung(id, now, new Outcome.Done()));
+                    after(canaryMillis, new Input.HeartbeatEnded(id, now, new Outcome.Done()));
                 }
             }
             case Action.Call(var id, var call) ->
-                after(etcdAnswers ? etcdMillis : 1000, new Input.Answered(id, now, ask(call)));
-            case Action.Save(var id, var pledge) -> {
+                after(etcdAnswers ? etcdMillis : 1000, new Input.LeaseAnswered(id, now, ask(call)));
+            case Action.Save(var id, var persisted) -> {
                 if (diskWorks) {
-                    onDisk = pledge;
+                    onDisk = persisted;
                 }
                 after(1, new Input.Saved(id, diskWorks));
             }
             case Action.MoveDeadline move -> {
                 if (deadmanAnswers) {
-                    vigil = move.vigil();
+                    watchdogDeadline = move.watchdogOrder();
                     move.untilNanos().ifPresent(told -> after(1, new Input.DeadlineAcknowledged(told)));
                 }
             }
-            case Action.LookAtArchive(var id, var _, var _) ->
-                after(1, new Input.ArchiveSeen(id, new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
+            case Action.CheckRepository(var id, var _, var _) ->
+                after(1, new Input.RepositoryChecked(id, new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
             case Action.Probe probe ->
                 after(1, new Input.Probed(probe.id(), Optional.of(new HostProbe(probe.address(), primaryHost))));
             case Action.FreezeUntil(var until) -> frozenUntil = until;
-            case Action.ProbeMember(var id, var _, var patience) ->
+            case Action.ProbeMember(var id, var _, var timeout) ->
                 after(
-                        memberAnswer instanceof MemberProbeResult.NoAnswer ? patience.toMillis() : memberMillis,
+                        memberAnswer instanceof MemberProbeResult.NoAnswer ? timeout.toMillis() : memberMillis,
                         new Input.MemberProbed(id, memberAnswer));
             case Action.Backup backup -> backups.add(backup);
             case Action.Restore restore -> restores.add(restore);
             case Action.CancelJob job -> cancelled.add(job);
-            case Action.KeepConfig _,
+            case Action.SaveConfig _,
                     Action.Send _,
-                    Action.HangUp _,
+                    Action.CloseChannel _,
                     Action.FindDrift _,
-                    Action.Tell _,
+                    Action.Report _,
                     Action.Publish _,
                     Action.Exit _ -> {}
         }
@@ -578,14 +578,14 @@ final class AgentWorld {
 
     /** A1, A2 and A3, in every test. */
     private void requireAuthority(ServerWork work) {
-        if (work.givesWrites() && !state.holding().isFor(onDisk.accepted(), now) && !isVouchedFor()) {
+        if (work.enablesWrites() && !state.lease().isFor(onDisk.accepted(), now) && !isVouchedFor()) {
             throw new AssertionError(work + " without authority for epoch " + onDisk.accepted());
         }
     }
 
     private boolean isVouchedFor() {
-        return state.canary()
-                .vouchesUntil(onDisk.accepted())
+        return state.heartbeat()
+                .extendedUntil(onDisk.accepted())
                 .filter(until -> now - until < 0)
                 .isPresent();
     }
@@ -595,7 +595,7 @@ final class AgentWorld {
         if (work instanceof ServerWork.Count count) {
             counts = Optional.of(count);
         }
-        var told = counts.filter(_ -> isWritable() || work.givesWrites());
+        var told = counts.filter(_ -> isWritable() || work.enablesWrites());
         if (told.isPresent()
                 && !told.get().standbys().isEmpty()
                 && !told.get().epoch().equals(Epoch.NONE)) {
@@ -610,9 +610,9 @@ final class AgentWorld {
 
     private PostgresReport observe() {
         var free = hasRoom ? 100L << 30 : 0;
-        var wal = Optional.of(new Supplies.Disk(free, 200L << 30));
+        var wal = Optional.of(new ResourceHeadroom.Disk(free, 200L << 30));
         var server = StandbyLimits.explain(observeServer(), exceeded);
-        return replay.map(one -> server.withReplay(Optional.of(one))).orElse(server).withSupplies(Supplies.UNKNOWN.on(Optional.empty(), wal));
+        return replay.map(one -> server.withReplay(Optional.of(one))).orElse(server).withSupplies(ResourceHeadroom.UNKNOWN.withDisks(Optional.empty(), wal));
     }
 
     private PostgresReport observeServer() {
@@ -802,7 +802,7 @@ final class AgentWorld {
                 : new Renewal.Lost("gone");
     }
 
-    static Pledge pledge(Assignment assignment, long leaseId) {
-        return Pledge.NONE.accept(assignment).withLease(new LeaseHandle(leaseId, assignment.epoch()));
+    static PersistedState persisted(Assignment assignment, long leaseId) {
+        return PersistedState.NONE.accept(assignment).withLease(new LeaseHandle(leaseId, assignment.epoch()));
     }
 }

@@ -69,8 +69,8 @@ class ControlServerTest {
                 var hello = new ToAgent.Hello(1, "a test", Optional.of(format).filter(asked -> asked > 0));
                 channel.write(StandardCharsets.UTF_8.encode(ProtocolJson.write(hello) + "\n"));
                 assertThat(nextInput()).isInstanceOf(Input.ChannelOpened.class);
-                server.tell(report);
-                server.tell(report);
+                server.broadcast(report);
+                server.broadcast(report);
 
                 var lines = new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8));
                 assertThat(List.of(lines.readLine(), lines.readLine())).allMatch(line -> line.startsWith("{"));
@@ -161,7 +161,7 @@ class ControlServerTest {
             var all = new FromAgent.Rejected(Optional.empty(), "all");
             var single = new FromAgent.Rejected(Optional.empty(), "one");
             server.send(((Input.ChannelOpened) first).channel(), single);
-            server.tell(all);
+            server.broadcast(all);
             assertThat(one.next()).contains(single);
             assertThat(one.next()).contains(all);
             assertThat(two.next()).contains(all);

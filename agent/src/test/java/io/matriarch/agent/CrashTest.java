@@ -133,7 +133,7 @@ class CrashTest {
 
     @Test
     void goesOnToLeadWhenTheWordThatItWasLostComesTooLate() {
-        var lost = ((Assignment.Follow) follow(2, false)).asThoughtLost();
+        var lost = ((Assignment.Follow) follow(2, false)).forSuspectedPrimary();
         var world = leader();
         world.postmasterDies().runs(Duration.ofSeconds(3));
         assertThat(world.isWritable()).isTrue();
@@ -144,7 +144,7 @@ class CrashTest {
 
     @Test
     void givesWayToWhoeverReplacesItWhileItIsLostOrByWish() {
-        var lost = ((Assignment.Follow) follow(2, false)).asThoughtLost();
+        var lost = ((Assignment.Follow) follow(2, false)).forSuspectedPrimary();
         var crashed = leader();
         crashed.postmasterDies().runs(Duration.ofMillis(20)).told(lost).runs(Duration.ofMillis(5));
         assertThat(crashed.holder).isEmpty();

@@ -7,8 +7,8 @@ import static io.matriarch.agent.AgentWorld.lead;
 import static io.matriarch.agent.AgentWorld.leadCounting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.agent.AgentReport.Ailment;
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -37,7 +37,7 @@ class FailsafeTest {
         assertThat(world.isWritable()).isTrue();
         assertThat(world.works()).doesNotContain("Kill");
         assertThat(world.report().heldEpoch()).contains(new Epoch(2));
-        assertThat(world.report().ailment()).contains(Ailment.WITHOUT_ETCD);
+        assertThat(world.report().ailment()).contains(HealthCondition.WITHOUT_ETCD);
         assertThat(world.state.isWithoutLeaseAt(world.now)).isTrue();
     }
 
@@ -68,7 +68,7 @@ class FailsafeTest {
         world.runs(AUTHORITY.dividedBy(3));
         assertThat(world.report().appeal()).isEmpty();
         world.runs(AUTHORITY.dividedBy(3));
-        assertThat(world.report().appeal().map(Appeal::leader)).contains(SELF);
+        assertThat(world.report().appeal().map(FailsafeRequest::leader)).contains(SELF);
     }
 
     @Test
@@ -78,7 +78,7 @@ class FailsafeTest {
         var asked = asks(world);
         world.runs(Duration.ofSeconds(2));
         world.told(new ToAgent.Confirm(asked, List.of(OTHER)));
-        assertThat(world.state.authorityUntilNanos()).contains(asked.askedNanos() + AUTHORITY.toNanos());
+        assertThat(world.state.writeDeadlineNanos()).contains(asked.askedNanos() + AUTHORITY.toNanos());
     }
 
     @Test
@@ -87,13 +87,13 @@ class FailsafeTest {
         primary.etcdAnswers = false;
         var asked = asks(primary);
         primary.told(new ToAgent.Confirm(asked, List.of(OTHER)));
-        assertThat(Around.addressFacts(primary.state, primary.now).provenUntilNanos())
+        assertThat(SideFeatures.addressFacts(primary.state, primary.now).provenUntilNanos())
                 .contains(asked.askedNanos() + AUTHORITY.toNanos());
 
         var standby = following().told(new ToAgent.Consider(appeal(2)));
         var acknowledged = standby.now;
         standby.runs(Duration.ofSeconds(2));
-        assertThat(Around.addressFacts(standby.state, standby.now).acknowledgedNanos())
+        assertThat(SideFeatures.addressFacts(standby.state, standby.now).acknowledgedNanos())
                 .contains(acknowledged);
     }
 
@@ -104,9 +104,9 @@ class FailsafeTest {
         var asked = asks(world);
         world.agentRestarts().attached().runs(MOMENT.multipliedBy(20));
         assertThat(world.report().appeal()).isPresent();
-        var until = world.state.authorityUntilNanos();
+        var until = world.state.writeDeadlineNanos();
         world.told(new ToAgent.Confirm(asked, List.of(OTHER)));
-        assertThat(world.state.authorityUntilNanos()).isEqualTo(until);
+        assertThat(world.state.writeDeadlineNanos()).isEqualTo(until);
     }
 
     @Test
@@ -192,9 +192,9 @@ class FailsafeTest {
         assertThat(world.holder).contains(SELF.value());
         assertThat(world.isWritable()).isTrue();
         assertThat(world.report().ailment()).isEmpty();
-        assertThat(world.report().appeal().map(Appeal::withdrawn)).contains(true);
+        assertThat(world.report().appeal().map(FailsafeRequest::withdrawn)).contains(true);
         world.told(new ToAgent.Confirm(world.report().appeal().orElseThrow(), List.of(OTHER)));
-        assertThat(world.state.canary().vouch()).isEmpty();
+        assertThat(world.state.heartbeat().extension()).isEmpty();
         world.runs(BINDS);
         assertThat(world.report().appeal()).isEmpty();
     }
@@ -232,7 +232,7 @@ class FailsafeTest {
         world.etcdAnswers = false;
         answered(world, List.of(OTHER), LONG);
         world.told(follow(3)).settles();
-        assertThat(world.report().appeal().map(Appeal::withdrawn)).contains(true);
+        assertThat(world.report().appeal().map(FailsafeRequest::withdrawn)).contains(true);
         world.runs(Duration.ofSeconds(3)).told(new ToAgent.Consider(appeal(3))).settles();
         assertThat(world.report().appeal()).contains(appeal(3));
     }
@@ -289,8 +289,8 @@ class FailsafeTest {
         assertThat(world.report().appeal()).isEmpty();
     }
 
-    private static Appeal appeal(long epoch) {
-        return new Appeal(OTHER, new Epoch(epoch), 4711, 1, AUTHORITY, BINDS, false);
+    private static FailsafeRequest appeal(long epoch) {
+        return new FailsafeRequest(OTHER, new Epoch(epoch), 4711, 1, AUTHORITY, BINDS, false);
     }
 
     private static AgentWorld leading() {
@@ -307,7 +307,7 @@ class FailsafeTest {
     }
 
     /** Runs until it asks. */
-    private static Appeal asks(AgentWorld world) {
+    private static FailsafeRequest asks(AgentWorld world) {
         for (var i = 0; i < 100 && world.report().appeal().isEmpty(); i++) {
             world.runs(MOMENT);
         }

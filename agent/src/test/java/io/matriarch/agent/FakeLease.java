@@ -25,7 +25,7 @@ final class FakeLease implements LeaderLease {
     private volatile Duration granted = Duration.ZERO;
 
     @Override
-    public synchronized Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience) {
+    public synchronized Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration timeout) {
         if (!answers) {
             return new Acquisition.Unknown("frozen");
         }
@@ -37,17 +37,17 @@ final class FakeLease implements LeaderLease {
     }
 
     @Override
-    public Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience) {
+    public Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration timeout) {
         return new Recording.NotRecorded(Optional.empty());
     }
 
     @Override
-    public Renewal resume(LeaseHandle lease, Duration patience) {
-        return renew(lease, patience);
+    public Renewal resume(LeaseHandle lease, Duration timeout) {
+        return renew(lease, timeout);
     }
 
     @Override
-    public Renewal renew(LeaseHandle lease, Duration patience) {
+    public Renewal renew(LeaseHandle lease, Duration timeout) {
         renewals.incrementAndGet();
         if (!answers) {
             return new Renewal.Unknown("frozen");
@@ -56,24 +56,24 @@ final class FakeLease implements LeaderLease {
     }
 
     @Override
-    public Renewal affirm(LeaseHandle lease, Duration patience) {
-        return renew(lease, patience);
+    public Renewal affirm(LeaseHandle lease, Duration timeout) {
+        return renew(lease, timeout);
     }
 
     @Override
-    public Release release(LeaseHandle lease, Duration patience) {
+    public Release release(LeaseHandle lease, Duration timeout) {
         held = Optional.empty();
         return new Release.Released();
     }
 
     @Override
-    public boolean publish(Publication publication, Duration patience) {
+    public boolean publish(Publication publication, Duration timeout) {
         publications.add(publication);
         return answers;
     }
 
     @Override
-    public Optional<SortedMap<String, String>> shown(List<String> names, Duration patience) {
+    public Optional<SortedMap<String, String>> readPublished(List<String> names, Duration timeout) {
         var shown = new TreeMap<String, String>();
         publications.forEach(publication -> shown.putAll(publication.clusterKeys()));
         shown.keySet().retainAll(names);
@@ -89,17 +89,17 @@ final class FakeLease implements LeaderLease {
     }
 
     @Override
-    public boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
+    public boolean recordLag(LeaseHandle lease, boolean ahead, Duration timeout) {
         return false;
     }
 
     @Override
-    public Optional<EtcdSpace> space(Duration patience) {
+    public Optional<EtcdSpace> space(Duration timeout) {
         return Optional.empty();
     }
 
     @Override
-    public void compact(long revision, Duration patience) {}
+    public void compact(long revision, Duration timeout) {}
 
     @Override
     public void configure(ClusterSettings settings) {}

@@ -98,7 +98,7 @@ final class FakePostgres implements PostgresServer {
     }
 
     @Override
-    public Fit fitFor(Upstream leader) {
+    public Fit compareWith(Upstream leader) {
         return new Fit.CanStream();
     }
 
@@ -115,7 +115,7 @@ final class FakePostgres implements PostgresServer {
     }
 
     @Override
-    public synchronized Outcome startAlone() {
+    public synchronized Outcome startDetached() {
         running = Optional.of(ServerRole.STANDBY);
         return new Outcome.Done();
     }
@@ -126,7 +126,7 @@ final class FakePostgres implements PostgresServer {
     }
 
     @Override
-    public Counted count(Epoch epoch, StandbySet standbys, boolean first) {
+    public Counted setSynchronousStandbys(Epoch epoch, StandbySet standbys, boolean first) {
         return new Counted(new Outcome.Done(), Optional.empty());
     }
 
@@ -136,14 +136,14 @@ final class FakePostgres implements PostgresServer {
     }
 
     @Override
-    public synchronized Outcome promote(Duration patience) {
+    public synchronized Outcome promote(Duration timeout) {
         running = Optional.of(ServerRole.PRIMARY);
         disk = directory(false);
         return new Outcome.Done();
     }
 
     @Override
-    public synchronized Outcome stop(Duration patience, Optional<InstanceId> successor) {
+    public synchronized Outcome stop(Duration timeout, Optional<InstanceId> successor) {
         running = Optional.empty();
         return new Outcome.Done();
     }
@@ -171,7 +171,7 @@ final class FakePostgres implements PostgresServer {
     }
 
     @Override
-    public synchronized PostgresReport observe(Duration patience) {
+    public synchronized PostgresReport observe(Duration timeout) {
         onPoll.run();
         if (running.isEmpty()) {
             return PostgresReport.of(disk instanceof DataDirectory.Absent ? ServerState.ABSENT : ServerState.STOPPED);
@@ -229,13 +229,13 @@ final class FakePostgres implements PostgresServer {
     public void close() {}
 
     @Override
-    public DriftReport drift(Duration patience, List<CatalogObject> drops) {
+    public DriftReport drift(Duration timeout, List<CatalogObject> drops) {
         return DriftReport.NONE;
     }
 
     @Override
-    public Outcome promote(Duration patience, Timeline least) {
-        return promote(patience);
+    public Outcome promote(Duration timeout, Timeline least) {
+        return promote(timeout);
     }
 
     @Override
@@ -272,7 +272,7 @@ final class FakePostgres implements PostgresServer {
 
     @Override
     public WalStorage storage() {
-        return Rehearsal.INTACT_WAL;
+        return AgentWarmup.INTACT_WAL;
     }
 
     @Override

@@ -5,10 +5,10 @@ import static io.matriarch.agent.AgentWorld.bootstrap;
 import static io.matriarch.agent.AgentWorld.directory;
 import static io.matriarch.agent.AgentWorld.follow;
 import static io.matriarch.agent.AgentWorld.lead;
-import static io.matriarch.agent.AgentWorld.pledge;
+import static io.matriarch.agent.AgentWorld.persisted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -63,7 +63,7 @@ class FencingTest {
     private static String reasonToKill(AgentWorld world, Input input) {
         var step = world.step(input);
         assertThat(step.actions()).hasAtLeastOneElementOfType(Action.Kill.class);
-        return AgentStory.reasonToKill(step.next(), world.now);
+        return LogMessages.reasonToKill(step.next(), world.now);
     }
 
     @Test
@@ -73,7 +73,7 @@ class FencingTest {
         var step = world.step(
                 new Input.Received(AgentWorld.CHANNEL, new io.matriarch.protocol.agent.ToAgent.Assign(follow(2))));
         assertThat(step.actions().getFirst()).isInstanceOf(Action.Kill.class);
-        assertThat(step.actions()).noneMatch(action -> action instanceof Action.Serve);
+        assertThat(step.actions()).noneMatch(action -> action instanceof Action.RunWork);
     }
 
     @Test
@@ -210,7 +210,7 @@ class FencingTest {
     void tellsTheDeadlineBeforeItStartsWhatMayWrite() {
         var world = new AgentWorld().attached().told(bootstrap(1)).settles();
         var start = world.actions.stream()
-                .filter(action -> action instanceof Action.Serve(var _, ServerWork.StartPrimary _))
+                .filter(action -> action instanceof Action.RunWork(var _, ServerWork.StartPrimary _))
                 .findFirst()
                 .orElseThrow();
         var before = world.actions.subList(0, world.actions.indexOf(start));
@@ -285,7 +285,7 @@ class FencingTest {
 
     @Test
     void killsAPrimaryThatSomebodyElseHasStarted() {
-        var world = new AgentWorld(pledge(follow(2, false), 7).withoutLease())
+        var world = new AgentWorld(persisted(follow(2, false), 7).withoutLease())
                 .stopped(directory(false, true))
                 .runs(Duration.ofSeconds(5));
         world.runningPrimary().runs(Duration.ofSeconds(2));
@@ -307,13 +307,13 @@ class FencingTest {
     @Test
     void aRestartedAgentThatFindsNoDeadmanFreezesAPrimaryUntilItIsProvenItsOwn() {
         var world = leader();
-        world.vigil = new Vigil.Unwatched();
+        world.watchdogDeadline = new WatchdogDeadline.NoWatchdog();
         world.etcdAnswers = false;
         world.agentRestarts().runs(Duration.ofMillis(1));
         assertThat(world.isWritable()).isFalse();
 
         var proven = leader();
-        proven.vigil = new Vigil.Unwatched();
+        proven.watchdogDeadline = new WatchdogDeadline.NoWatchdog();
         proven.agentRestarts().runs(Duration.ofSeconds(5));
         assertThat(proven.isWritable()).isTrue();
         assertThat(proven.works()).doesNotContain("Kill");
@@ -352,7 +352,7 @@ class FencingTest {
 
     @Test
     void aServerThatTurnsOutToBeAStandbyAndIsPromotedInTheSameStepIsGuardedAnew() {
-        var world = new AgentWorld(Pledge.NONE.accept(lead(1)))
+        var world = new AgentWorld(PersistedState.NONE.accept(lead(1)))
                 .runningStandby()
                 .attached()
                 .slow(ServerWork.Promote.class);
@@ -360,7 +360,7 @@ class FencingTest {
         assertThat(world.works()).containsExactly("Acquire 1", "Count", "Promote");
         world.agentRestarts().runs(Duration.ofSeconds(1));
         var promotion = world.actions.stream()
-                .filter(action -> action instanceof Action.Serve(var _, ServerWork.Promote _))
+                .filter(action -> action instanceof Action.RunWork(var _, ServerWork.Promote _))
                 .findFirst()
                 .orElseThrow();
         assertThat(world.actions.subList(0, world.actions.indexOf(promotion)).stream()
@@ -372,7 +372,7 @@ class FencingTest {
 
     @Test
     void nothingThatGivesWritesIsBegunBeforeADeadmanHasAnswered() {
-        var world = new AgentWorld(Pledge.NONE.accept(lead(1))).runningStandby().attached();
+        var world = new AgentWorld(PersistedState.NONE.accept(lead(1))).runningStandby().attached();
         world.deadmanAnswers = false;
         world.runs(Duration.ofSeconds(2));
         assertThat(world.works()).containsExactly("Acquire 1", "Count");

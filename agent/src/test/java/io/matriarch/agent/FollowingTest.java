@@ -32,7 +32,7 @@ class FollowingTest {
 
     private static List<ServerWork> stops(AgentWorld world) {
         return world.actions.stream()
-                .flatMap(action -> action instanceof Action.Serve(var _, ServerWork.Stop stop)
+                .flatMap(action -> action instanceof Action.RunWork(var _, ServerWork.Stop stop)
                         ? Stream.<ServerWork>of(stop)
                         : Stream.<ServerWork>empty())
                 .toList();
@@ -57,7 +57,7 @@ class FollowingTest {
                 .isFalse();
         assertThat(AgentDecider.upstreamOf(counted(true)).onlyAsPrimary()).isFalse();
         var relay = new Assignment.Relay(AgentWorld.OTHER, AgentWorld.OTHER_ADDRESS);
-        assertThat(AgentDecider.upstreamOf(of(follow(1)).by(relay)).onlyAsPrimary())
+        assertThat(AgentDecider.upstreamOf(of(follow(1)).streamingFrom(relay)).onlyAsPrimary())
                 .isFalse();
     }
 
@@ -85,7 +85,7 @@ class FollowingTest {
     @Test
     void readsItsConfigurationAnewWhenSoftwareHasCome() {
         var world = new AgentWorld().attached().told(follow(1)).settles().forgetsActions();
-        world.step(new Input.Supplied());
+        world.step(new Input.SoftwareInstalled());
         assertThat(world.settles().works()).containsExactly("Reconfigure", "Converge");
     }
 
@@ -132,7 +132,7 @@ class FollowingTest {
 
     @Test
     void waitsLongForAPrimaryToShipItsWal() {
-        var world = new AgentWorld(AgentWorld.pledge(lead(1), 1))
+        var world = new AgentWorld(AgentWorld.persisted(lead(1), 1))
                 .keyHeld("pg-test-1", 1)
                 .runningPrimary();
         world.lease = 1;
@@ -142,13 +142,13 @@ class FollowingTest {
 
     @Test
     void givesWayToItsSuccessorWhereClientsWaitForThat() {
-        var world = new AgentWorld(AgentWorld.pledge(lead(1), 1))
+        var world = new AgentWorld(AgentWorld.persisted(lead(1), 1))
                 .keyHeld("pg-test-1", 1)
                 .runningPrimary();
         world.lease = 1;
         world.attached()
                 .settles()
-                .told(((Assignment.Follow) follow(2, false)).atHandover())
+                .told(((Assignment.Follow) follow(2, false)).inSwitchover())
                 .settles();
         assertThat(stops(world))
                 .containsExactly(new ServerWork.Stop(
@@ -157,7 +157,7 @@ class FollowingTest {
 
     @Test
     void doesNotWaitLongForAPrimaryThatDoesNotAnswer() {
-        var world = new AgentWorld(AgentWorld.pledge(lead(1), 1))
+        var world = new AgentWorld(AgentWorld.persisted(lead(1), 1))
                 .keyHeld("pg-test-1", 1)
                 .runningPrimary();
         world.lease = 1;
@@ -302,10 +302,10 @@ class FollowingTest {
                 new SharedWal(new Epoch(1), timeline, new Lsn(end.value() - 1)),
                 new SharedWal(new Epoch(1), new Timeline(timeline.value() + 1), end),
                 new SharedWal(new Epoch(2), timeline, end))) {
-            var asking = cutOff().told(counted(false).having(Optional.of(other)));
+            var asking = cutOff().told(counted(false).withSharedWal(Optional.of(other)));
             assertThat(asking.settles().works()).startsWith("CheckFit");
         }
-        world.told(counted(false).having(Optional.of(new SharedWal(new Epoch(1), timeline, end))));
+        world.told(counted(false).withSharedWal(Optional.of(new SharedWal(new Epoch(1), timeline, end))));
         assertThat(world.settles().works()).startsWith("Follow").doesNotContain("CheckFit");
     }
 
@@ -316,10 +316,10 @@ class FollowingTest {
                 new Epoch(1),
                 counted().postgres().timeline().orElseThrow(),
                 counted().postgres().position().orElseThrow()));
-        assertThat(counted().told(counted(false).having(shared)).settles().works())
+        assertThat(counted().told(counted(false).withSharedWal(shared)).settles().works())
                 .startsWith("CheckFit");
         assertThat(counted()
-                        .told(counted(false).atHandover().having(shared))
+                        .told(counted(false).inSwitchover().withSharedWal(shared))
                         .settles()
                         .works())
                 .startsWith("Follow")
@@ -371,10 +371,10 @@ class FollowingTest {
     void saysThatItCouldNotLeadOnceEtcdHasNotHeardItForTheTimeOfALease() {
         var world = new AgentWorld().runningStandby().attached().told(follow(2)).settles();
         world.heard(false).runs(Duration.ofSeconds(5));
-        assertThat(world.report().couldNotLead()).isFalse();
+        assertThat(world.report().cannotBePromoted()).isFalse();
         world.runs(Duration.ofSeconds(10));
-        assertThat(world.report().couldNotLead()).isTrue();
-        assertThat(world.heard(true).report().couldNotLead()).isFalse();
+        assertThat(world.report().cannotBePromoted()).isTrue();
+        assertThat(world.heard(true).report().cannotBePromoted()).isFalse();
     }
 
     @Test
@@ -601,7 +601,7 @@ class FollowingTest {
                 .told(follow(1))
                 .settles();
         var id = world.actions.stream()
-                .flatMap(action -> action instanceof Action.Serve(var serve, ServerWork.Clone _)
+                .flatMap(action -> action instanceof Action.RunWork(var serve, ServerWork.Clone _)
                         ? java.util.stream.Stream.of(serve)
                         : java.util.stream.Stream.<Long>empty())
                 .findFirst()

@@ -7,7 +7,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.rest.MemberProbeResult;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
@@ -41,7 +41,7 @@ class IsolationTest {
 
     private static AgentConfig config(int delaySeconds, DeclaredRole other, boolean paused) {
         var usual = AgentWorld.config(ClusterSettings.defaults()
-                .withBounds(ofSeconds(30), 0)
+                .withRtoAndRpo(ofSeconds(30), 0)
                 .withNamed(new TreeMap<>(Map.of(NamedSetting.FAILOVER_DELAY.key(), delaySeconds + "s"))));
         return new AgentConfig(
                 usual.instance(),
@@ -111,7 +111,7 @@ class IsolationTest {
         assertThat(world.runs(ofSeconds(delaySeconds).minusMillis(1_010)).isFrozen())
                 .isFalse();
         assertThat(world.runs(ofMillis(520)).isFrozen()).isTrue();
-        assertThat(world.vigil).isEqualTo(new Vigil.Rest());
+        assertThat(world.watchdogDeadline).isEqualTo(new WatchdogDeadline.Disarmed());
         assertThat(world.onDisk.waiver()).isPresent();
     }
 
@@ -124,10 +124,10 @@ class IsolationTest {
     void doesNotMoveADeadlineThatIsNotWaived() {
         var world = isolated(primary(config(3, DeclaredRole.REPLICA, false), UNWAIVED))
                 .runs(ofSeconds(1));
-        var deadline = world.vigil;
+        var deadline = world.watchdogDeadline;
 
         assertThat(world.runs(ofSeconds(2)).isFrozen()).isTrue();
-        assertThat(world.vigil).isInstanceOf(Vigil.Guard.class).isEqualTo(deadline);
+        assertThat(world.watchdogDeadline).isInstanceOf(WatchdogDeadline.Armed.class).isEqualTo(deadline);
     }
 
     @Test
@@ -193,7 +193,7 @@ class IsolationTest {
         world.memberAnswer = SAME_EPOCH;
 
         assertRunsOn(world.runs(ofMillis(600)));
-        assertThat(world.runs(ofMillis(4_500)).vigil.isOver(world.now)).isTrue();
+        assertThat(world.runs(ofMillis(4_500)).watchdogDeadline.hasPassed(world.now)).isTrue();
     }
 
     @Test
@@ -277,7 +277,7 @@ class IsolationTest {
         world.killWorks = false;
 
         assertThat(world.told(AgentWorld.follow(2)).works()).containsExactly("Kill");
-        assertThat(world.vigil.isOver(world.now)).isTrue();
+        assertThat(world.watchdogDeadline.hasPassed(world.now)).isTrue();
     }
 
     @Test

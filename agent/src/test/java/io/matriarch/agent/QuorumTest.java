@@ -35,7 +35,7 @@ class QuorumTest {
                 .told(leadCounting(2, BOTH))
                 .settles();
         assertThat(world.works()).startsWith("Acquire 2", "Count", "Promote");
-        assertThat(world.state.acknowledging().counts(new Epoch(2), BOTH)).isTrue();
+        assertThat(world.state.sync().isApplied(new Epoch(2), BOTH)).isTrue();
     }
     /** Promoted by hand before that, it could have writes acknowledged that the holder of the key lacks. */
     @Test
@@ -118,13 +118,13 @@ class QuorumTest {
     @Test
     void changesItsStandbysAndItsEpochDuringLongCatalogWork() {
         var world = settledLeader(ONE).slow(ServerWork.Converge.class);
-        world.step(new Input.Supplied());
+        world.step(new Input.SoftwareInstalled());
         world.runs(Duration.ofSeconds(1)).told(leadCounting(2, BOTH)).runs(Duration.ofSeconds(1));
         assertThat(world.waitsFor()).isEqualTo(BOTH);
 
         world.told(leadCounting(3, BOTH)).runs(Duration.ofSeconds(1));
-        assertThat(world.state.acknowledging().counts(new Epoch(3), BOTH)).isTrue();
-        assertThat(world.state.duty().isAt(ServerWork.Converge.class)).isTrue();
+        assertThat(world.state.sync().isApplied(new Epoch(3), BOTH)).isTrue();
+        assertThat(world.state.work().isRunning(ServerWork.Converge.class)).isTrue();
     }
 
     /** Its assignment has the empty set, but is from before another member was promoted. */
@@ -148,7 +148,7 @@ class QuorumTest {
         world.forgetsActions().told(leadCounting(2, BOTH));
         world.runs(Duration.ofSeconds(5));
         assertThat(world.works()).isNotEmpty().allMatch(work -> work.startsWith("Record"));
-        assertThat(world.state.acknowledging().counts(new Epoch(2), ONE)).isTrue();
+        assertThat(world.state.sync().isApplied(new Epoch(2), ONE)).isTrue();
     }
 
     @Test
@@ -202,8 +202,8 @@ class QuorumTest {
 
         assertThat(inForce(world)).contains(StandbySet.NONE);
         assertThat(world.actions.stream()
-                        .filter(Action.Serve.class::isInstance)
-                        .map(action -> ((Action.Serve) action).work())
+                        .filter(Action.RunWork.class::isInstance)
+                        .map(action -> ((Action.RunWork) action).work())
                         .filter(ServerWork.Count.class::isInstance))
                 .containsExactly(
                         new ServerWork.Count(new Epoch(2), ONE, true), new ServerWork.Count(new Epoch(2), BOTH, false));
@@ -273,11 +273,11 @@ class QuorumTest {
         world.records = false;
         world.told(AgentWorld.lead(2)).forgetsActions().postmasterDies().runs(Duration.ofSeconds(10));
         assertThat(world.works()).contains("StartPrimary");
-        assertThat(world.state.acknowledging().counts(new Epoch(2), ONE)).isTrue();
+        assertThat(world.state.sync().isApplied(new Epoch(2), ONE)).isTrue();
 
         world.records = true;
         world.runs(Duration.ofSeconds(5));
-        assertThat(world.state.acknowledging().counts(new Epoch(2), StandbySet.NONE))
+        assertThat(world.state.sync().isApplied(new Epoch(2), StandbySet.NONE))
                 .isTrue();
         assertThat(inForce(world)).containsExactly(StandbySet.NONE);
     }
@@ -288,14 +288,14 @@ class QuorumTest {
         var world = settledLeader(ONE);
         world.told(leadCounting(2, StandbySet.NONE)).runs(Duration.ofSeconds(5));
         assertThat(inForce(world)).containsExactly(ONE);
-        assertThat(world.state.acknowledging().counts(new Epoch(2), ONE)).isTrue();
+        assertThat(world.state.sync().isApplied(new Epoch(2), ONE)).isTrue();
     }
 
     @Test
     void waitsForNobodyInALaterEpochForWhichNothingIsOnRecord() {
         var world = settledLeader(ONE).told(AgentWorld.lead(3)).settles();
         assertThat(world.isWritable()).isTrue();
-        assertThat(world.state.acknowledging().counts(new Epoch(3), StandbySet.NONE))
+        assertThat(world.state.sync().isApplied(new Epoch(3), StandbySet.NONE))
                 .isTrue();
     }
 
@@ -403,7 +403,7 @@ class QuorumTest {
         for (var asked = 0; asked < 5; asked++) {
             world.told(new ToAgent.RequestReport()).runs(Duration.ofMillis(50));
         }
-        assertThat(world.actions).filteredOn(Action.Observe.class::isInstance).hasSize(1);
+        assertThat(world.actions).filteredOn(Action.Poll.class::isInstance).hasSize(1);
     }
 
     /** A standby in an etcd that has BOTH on record for another leader, at revision 11. */

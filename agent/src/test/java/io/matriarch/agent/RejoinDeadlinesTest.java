@@ -51,8 +51,8 @@ class RejoinDeadlinesTest {
     private static List<CatchUp> catchUps(AgentWorld world) {
         return world.actions.stream()
                 .flatMap(action -> switch (action) {
-                    case Action.Serve(var _, ServerWork.Follow(var leader)) -> Stream.of(leader.catchUp());
-                    case Action.Serve(var _, ServerWork.StartStandby(var leader)) -> Stream.of(leader.catchUp());
+                    case Action.RunWork(var _, ServerWork.Follow(var leader)) -> Stream.of(leader.catchUp());
+                    case Action.RunWork(var _, ServerWork.StartStandby(var leader)) -> Stream.of(leader.catchUp());
                     default -> Stream.<CatchUp>empty();
                 })
                 .toList();

@@ -5,7 +5,7 @@ import static io.matriarch.agent.AgentWorld.lead;
 import static io.matriarch.agent.AgentWorld.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
@@ -48,7 +48,7 @@ class RpoGuardTest {
 
             assertThat(world.position.bytesAheadOf(replicated)).isBetween(RPO / 2, RPO);
             assertThat(world.waitsFor()).isEqualTo(StandbySet.of(List.of(OTHER)));
-            assertThat(world.report().ailment()).contains(Ailment.COMMITS_HELD);
+            assertThat(world.report().ailment()).contains(HealthCondition.COMMITS_HELD);
         }
     }
 
@@ -131,7 +131,7 @@ class RpoGuardTest {
     void commitsAreHeldAndReleasedDuringLongWorkOnTheCatalogOrTheConfiguration() {
         for (var work : List.of(ServerWork.Converge.class, ServerWork.Reconfigure.class)) {
             var world = primary().slow(work);
-            world.step(new Input.Supplied());
+            world.step(new Input.SoftwareInstalled());
 
             catchesUp(held(world.runs(Duration.ofSeconds(1))));
 
@@ -142,7 +142,7 @@ class RpoGuardTest {
     @Test
     void commitsAreReleasedDuringTheBackoffOfFailedCatalogWork() {
         var world = primary().fails(ServerWork.Converge.class);
-        world.step(new Input.Supplied());
+        world.step(new Input.SoftwareInstalled());
 
         catchesUp(held(world.runs(Duration.ofMinutes(1))));
 

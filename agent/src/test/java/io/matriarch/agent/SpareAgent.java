@@ -3,7 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.lease.EtcdLeaderLease;
-import io.matriarch.runtime.Carriers;
+import io.matriarch.runtime.CarrierThreads;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * A JVM that becomes an agent when it reads a byte. It has run an agent and reached etcd before, so neither its start nor class loading
- * counts against the write deadline or {@link Holding#GRACE}.
+ * counts against the write deadline or {@link LeaseState#GRACE}.
  */
 final class SpareAgent {
 
@@ -24,7 +24,7 @@ final class SpareAgent {
 
     /** Takes the arguments of {@link AgentMain}. The test has to retire the first agent. */
     public static void main(String[] arguments) throws IOException {
-        Carriers.provide();
+        CarrierThreads.provide();
         var file = Path.of(arguments[2]);
         var config = AgentFiles.config(file);
         var waiting = new Waiting(Ticker.system(), Pause.real());

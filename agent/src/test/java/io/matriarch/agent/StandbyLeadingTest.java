@@ -49,7 +49,7 @@ class StandbyLeadingTest {
                 .containsExactly("Acquire 1", "Clone", "CheckFit", "StartStandby", "DiscardReplaced", "Converge");
         assertThat(world.upstream).contains(new Upstream("upstream", OUTSIDE.address(), OUTSIDE.port()));
         assertThat(world.holder).contains(AgentWorld.SELF.value());
-        assertThat(world.state.lastReport()).get().matches(AgentReport::holdsAsStandby);
+        assertThat(world.state.lastReport()).get().matches(AgentReport::holdsKeyAsStandby);
         assertThat(world.state.leader()).contains(AgentWorld.SELF);
     }
 
@@ -57,9 +57,9 @@ class StandbyLeadingTest {
     @Test
     void countsAsLeaderOfClientsOnlyOnceItIsPromoted() {
         var world = new AgentWorld().attached().told(leadStandbys(1, true)).settles();
-        assertThat(new Availability(world.state).lastLed(Optional.empty(), 7)).isEmpty();
+        assertThat(new Availability(world.state).lastPrimaryNanos(Optional.empty(), 7)).isEmpty();
         world.told(lead(2)).settles();
-        assertThat(new Availability(world.state).lastLed(Optional.empty(), 7)).contains(7L);
+        assertThat(new Availability(world.state).lastPrimaryNanos(Optional.empty(), 7)).contains(7L);
     }
 
     @Test
@@ -80,8 +80,8 @@ class StandbyLeadingTest {
     void saysThatEtcdDoesNotHearIt() {
         var world = new AgentWorld().attached().told(leadStandbys(1, true)).settles();
         world.heard(false).runs(Duration.ofSeconds(30));
-        assertThat(world.report().couldNotLead()).isTrue();
-        assertThat(world.heard(true).report().couldNotLead()).isFalse();
+        assertThat(world.report().cannotBePromoted()).isTrue();
+        assertThat(world.heard(true).report().cannotBePromoted()).isFalse();
     }
 
     @Test
@@ -141,7 +141,7 @@ class StandbyLeadingTest {
         world.fit = new Fit.CanStream();
         world.release().runs(Duration.ofSeconds(30));
 
-        assertThat(world.state.repair().stall()).isEqualTo(Stall.NONE);
+        assertThat(world.state.rejoin().stall()).isEqualTo(Stall.NONE);
     }
 
     private static boolean isRebuilding(AgentWorld world) {

@@ -16,48 +16,48 @@ import org.junit.jupiter.api.Test;
 class StateOwnershipTest {
 
     private static final Map<String, Class<?>> OWNERS = Map.ofEntries(
-            entry("config", Orders.class),
-            entry("channels", Orders.class),
-            entry("pledge", PersistentState.class),
-            entry("holding", LeaseKeeping.class),
-            entry("acknowledging", Acknowledgements.class),
-            entry("canary", Singing.class),
+            entry("config", MessageHandler.class),
+            entry("channels", MessageHandler.class),
+            entry("persisted", PersistedStateUpdater.class),
+            entry("lease", LeaseRules.class),
+            entry("sync", SyncStandbyRules.class),
+            entry("heartbeat", Heartbeat.class),
             entry("lag", RpoGuard.class),
             entry("probe", PrimaryProbe.class),
             entry("isolation", Isolation.class),
-            entry("accord", Failsafe.class),
-            entry("server", ServerNews.class),
-            entry("duty", ServerTasks.class),
-            entry("repair", RepairProgress.class),
-            entry("errands", Errands.class),
-            entry("archive", Archiving.class),
-            entry("watch", Reporting.class),
+            entry("failsafe", Failsafe.class),
+            entry("server", ServerViewUpdater.class),
+            entry("work", ServerTasks.class),
+            entry("rejoin", RejoinProgress.class),
+            entry("tasks", TaskQueue.class),
+            entry("archive", BackupRules.class),
+            entry("reporting", Reporting.class),
             entry("saved", Reporting.class),
             entry("conditions", Reporting.class),
-            entry("lookNow", Reporting.class),
-            entry("seen", Reporting.class));
+            entry("pollNow", Reporting.class),
+            entry("polled", Reporting.class));
 
     @Test
-    void everyAssignableFieldOfTurnIsAssignedByItsOwnerAlone() {
-        var turn = new ClassFileImporter().importPackagesOf(Turn.class).get(Turn.class);
+    void everyAssignableFieldOfTheContextIsAssignedByItsOwnerAlone() {
+        var step = new ClassFileImporter().importPackagesOf(StepContext.class).get(StepContext.class);
 
-        var writers = turn.getFields().stream()
+        var writers = step.getFields().stream()
                 .filter(field -> !field.getModifiers().contains(JavaModifier.PRIVATE))
                 .filter(field -> !field.getModifiers().contains(JavaModifier.FINAL))
                 .collect(Collectors.toMap(JavaField::getName, StateOwnershipTest::writers));
 
         assertThat(writers).containsOnlyKeys(OWNERS.keySet());
         OWNERS.forEach((field, owner) -> assertThat(writers.get(field))
-                .as("classes that assign Turn.%s", field)
+                .as("classes that assign StepContext.%s", field)
                 .containsExactly(owner.getName()));
     }
 
-    /** Without Turn's constructor, which copies the state of the last step. */
+    /** Without StepContext's constructor, which copies the state of the last step. */
     private static List<String> writers(JavaField field) {
         return field.getAccessesToSelf().stream()
                 .filter(access -> access.getAccessType() == AccessType.SET)
                 .filter(access -> !(access.getOrigin().isConstructor()
-                        && access.getOriginOwner().isEquivalentTo(Turn.class)))
+                        && access.getOriginOwner().isEquivalentTo(StepContext.class)))
                 .map(access -> access.getOriginOwner().getName())
                 .distinct()
                 .toList();

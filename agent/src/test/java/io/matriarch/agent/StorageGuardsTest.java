@@ -21,7 +21,7 @@ import io.matriarch.protocol.internal.Rebuild;
 import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.WalDamage;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -148,10 +148,10 @@ class StorageGuardsTest {
         var relay = new Assignment.Relay(InstanceId.parse("pg-test-3"), new NodeAddress("10.0.0.3"));
 
         var world =
-                diverged(true).told(((Assignment.Follow) follow(2)).by(relay)).settles();
+                diverged(true).told(((Assignment.Follow) follow(2)).streamingFrom(relay)).settles();
 
         assertThat(world.actions)
-                .anyMatch(action -> action instanceof Action.Serve(var _, ServerWork.AssessDiscard work)
+                .anyMatch(action -> action instanceof Action.RunWork(var _, ServerWork.AssessDiscard work)
                         && work.upstream().equals(AgentWorld.UPSTREAM));
     }
 
@@ -160,7 +160,7 @@ class StorageGuardsTest {
         var world = new AgentWorld()
                 .stopped(directory(true, false))
                 .told(lead(2).withHistory(
-                                Optional.of(new RecordedHistory(new Timeline(2), Optional.empty(), Optional.empty(), Optional.of(GivenUp.nothing(AgentWorld.SYSTEM)), Optional.empty()))))
+                                Optional.of(new RecordedHistory(new Timeline(2), Optional.empty(), Optional.empty(), Optional.of(DiscardableWal.nothing(AgentWorld.SYSTEM)), Optional.empty()))))
                 .runs(Duration.ofSeconds(10));
 
         assertThat(world.works()).isEmpty();

@@ -11,7 +11,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
@@ -63,7 +63,7 @@ class WriteDeadlineTest {
     private static AgentWorld quorumPrimary() {
         var world = primary();
         world.links = List.of(link(OTHER, 1, 1000));
-        assertThat(world.told(waived(1)).runs(ofSeconds(3)).vigil).isEqualTo(new Vigil.Rest());
+        assertThat(world.told(waived(1)).runs(ofSeconds(3)).watchdogDeadline).isEqualTo(new WatchdogDeadline.Disarmed());
         return world.forgetsActions();
     }
 
@@ -84,7 +84,7 @@ class WriteDeadlineTest {
         var world = primary()
                 .told(new ToAgent.Configure(one))
                 .told(lead(1).withWaiver(Optional.of(DeadlineWaiver.ONLY_MEMBER)));
-        assertThat(world.settles().vigil).isEqualTo(new Vigil.Rest());
+        assertThat(world.settles().watchdogDeadline).isEqualTo(new WatchdogDeadline.Disarmed());
         return world;
     }
 
@@ -172,7 +172,7 @@ class WriteDeadlineTest {
         }
 
         for (var i = 0; i < 2_000 && world.leftovers; i++) {
-            assertThat(world.vigil.isOver(world.now)).isTrue();
+            assertThat(world.watchdogDeadline.hasPassed(world.now)).isTrue();
             world.runs(java.time.Duration.ofMillis(1));
         }
         assertThat(world.leftovers).isFalse();
@@ -194,7 +194,7 @@ class WriteDeadlineTest {
                 .noneMatch(action -> action instanceof Action.MoveDeadline move
                         && move.untilNanos().isPresent());
 
-        world.vigil = new Vigil.Unwatched();
+        world.watchdogDeadline = new WatchdogDeadline.NoWatchdog();
         assertRunsOn(world.freezes(ofMinutes(5)).agentRestarts().runs(ofMinutes(1)));
         assertThat(world.actions)
                 .noneMatch(action -> action instanceof Action.MoveDeadline move
@@ -227,9 +227,9 @@ class WriteDeadlineTest {
 
     @Test
     void theDeadlineStaysWhileTheEmptySetIsInForceOrTheDeciderPermitsNoWaiver() {
-        assertThat(primary().told(waived(1)).runs(ofSeconds(3)).vigil).isInstanceOf(Vigil.Guard.class);
-        assertThat(quorumPrimary().told(leadCounting(1, STANDBY)).settles().vigil)
-                .isInstanceOf(Vigil.Guard.class);
+        assertThat(primary().told(waived(1)).runs(ofSeconds(3)).watchdogDeadline).isInstanceOf(WatchdogDeadline.Armed.class);
+        assertThat(quorumPrimary().told(leadCounting(1, STANDBY)).settles().watchdogDeadline)
+                .isInstanceOf(WatchdogDeadline.Armed.class);
     }
 
     @ParameterizedTest
@@ -281,7 +281,7 @@ class WriteDeadlineTest {
                 .contains(true);
         world.deadmanAnswers = true;
         assertThat(world.runs(ofSeconds(2)).report().onlyMember()).isEmpty();
-        assertThat(world.vigil).isInstanceOf(Vigil.Guard.class);
+        assertThat(world.watchdogDeadline).isInstanceOf(WatchdogDeadline.Armed.class);
     }
 
     @Test
@@ -335,7 +335,7 @@ class WriteDeadlineTest {
     void theStateFileKeepsTheWaiver() {
         for (var world : List.of(quorumPrimary(), onlyMember())) {
             assertThat(world.onDisk.waiver()).isPresent();
-            assertThat(ProtocolJson.read(ProtocolJson.write(world.onDisk), Pledge.class))
+            assertThat(ProtocolJson.read(ProtocolJson.write(world.onDisk), PersistedState.class))
                     .isEqualTo(world.onDisk);
         }
     }
@@ -343,7 +343,7 @@ class WriteDeadlineTest {
     @Test
     void aNewAgentWithAWaiverWithdrawsTheDeadlineThatItsPredecessorLeft() {
         var world = quorumPrimary();
-        world.vigil = new Vigil.Guard(
+        world.watchdogDeadline = new WatchdogDeadline.Armed(
                 world.now + ofSeconds(5).toNanos(), ofSeconds(22).toNanos());
         assertRunsOn(world.agentRestarts().runs(ofMinutes(1)));
     }
@@ -351,7 +351,7 @@ class WriteDeadlineTest {
     @Test
     void aFrozenPrimaryKeepsItsClaimToTheVirtualIpUntilItIsKilled() {
         var world = frozen();
-        assertThat(Around.remainsPrimaryOf(world.state)).contains(new Epoch(1));
-        assertThat(Around.remainsPrimaryOf(world.runs(ofSeconds(30)).state)).isEmpty();
+        assertThat(SideFeatures.remainsPrimaryOf(world.state)).contains(new Epoch(1));
+        assertThat(SideFeatures.remainsPrimaryOf(world.runs(ofSeconds(30)).state)).isEmpty();
     }
 }

@@ -40,10 +40,10 @@ import io.matriarch.cli.internal.status.EventsCommand;
 import io.matriarch.cli.internal.status.ListCommand;
 import io.matriarch.cli.internal.status.ServicesCommand;
 import io.matriarch.cli.internal.upgrade.UpgradeCommand;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.runtime.Carriers;
+import io.matriarch.runtime.CarrierThreads;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.server.Server;
@@ -113,7 +113,7 @@ public final class Main implements Runnable {
     private Main() {}
 
     public static void main(String[] args) {
-        Carriers.provide();
+        CarrierThreads.provide();
         var shell = new Shell(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
                 new PrintWriter(System.err, true, StandardCharsets.UTF_8),
@@ -221,7 +221,7 @@ public final class Main implements Runnable {
             try {
                 return parse.apply(text);
             } catch (IllegalArgumentException invalid) {
-                throw new TypeConversionException(Shown.of(String.valueOf(invalid.getMessage())));
+                throw new TypeConversionException(SafeText.of(String.valueOf(invalid.getMessage())));
             }
         };
     }

@@ -4,18 +4,18 @@ import io.matriarch.access.AccountToken;
 import io.matriarch.access.TokenFile;
 import io.matriarch.cli.InstanceTable;
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Api;
-import io.matriarch.installation.Children;
-import io.matriarch.installation.Etcd;
-import io.matriarch.installation.Host;
+import io.matriarch.installation.OrchestratorApi;
+import io.matriarch.installation.ChildProcesses;
+import io.matriarch.installation.LocalEtcd;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.installation.Programs;
 import io.matriarch.installation.Sshd;
 import io.matriarch.installation.Teardown;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
+import io.matriarch.runtime.SecureRandoms;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -36,26 +36,26 @@ final class Demo {
 
     private static final int CHANCES = 4;
 
-    private final List<Host> nodes;
+    private final List<LocalHost> nodes;
     private final Programs programs;
     private final Account account;
-    private final Workplace workplace;
-    private final Children children;
+    private final WorkDirectory workplace;
+    private final ChildProcesses children;
     private final Teardown teardown;
     private final Narrator narrator;
-    private final Time time;
+    private final RealTime time;
     private final Ports ports;
     private String token = "";
 
     Demo(
-            List<Host> nodes,
+            List<LocalHost> nodes,
             Programs programs,
             Account account,
-            Workplace workplace,
-            Children children,
+            WorkDirectory workplace,
+            ChildProcesses children,
             Teardown teardown,
             Narrator narrator,
-            Time time) {
+            RealTime time) {
         this.nodes = List.copyOf(nodes);
         this.programs = programs;
         this.account = account;
@@ -64,13 +64,13 @@ final class Demo {
         this.teardown = teardown;
         this.narrator = narrator;
         this.time = time;
-        var first = FirstDemo.claim();
+        var first = DefaultPortsLock.claim();
         first.ifPresent(teardown::closing);
         this.ports = Ports.free(nodes, first.isPresent());
     }
 
     /** Starts everything, and returns when the cluster is up and a client writes to it. */
-    Stage build() throws InterruptedException {
+    RunningCluster build() throws InterruptedException {
         introduce();
         startEtcd();
         var injection = bootHosts();
@@ -80,7 +80,7 @@ final class Demo {
     }
 
     /** Whether every fault ended as promised. */
-    boolean play(Script script, Stage stage) throws InterruptedException {
+    boolean play(DemoPlan script, RunningCluster stage) throws InterruptedException {
         var good = true;
         for (var fault : script.faults()) {
             good &= play(fault, stage);
@@ -89,10 +89,10 @@ final class Demo {
     }
 
     /** A crash with a commit in flight ends in a restart instead of a failover, and is then repeated. */
-    private boolean play(Fault fault, Stage stage) throws InterruptedException {
+    private boolean play(Fault fault, RunningCluster stage) throws InterruptedException {
         for (var chance = 1; ; chance++) {
-            time.rest(WARM_UP);
-            var outcome = Act.play(fault, stage);
+            time.sleep(WARM_UP);
+            var outcome = FaultRun.play(fault, stage);
             if (!report(outcome, stage)) {
                 return false;
             }
@@ -117,29 +117,29 @@ final class Demo {
     private void startEtcd() throws InterruptedException {
         narrator.step(
                 "starting etcd on 127.0.0.1:%d; it holds the leader key and its lease".formatted(ports.etcdClient()));
-        new Etcd(children, programs, account, workplace, List.of(DemoFiles.etcd(ports)), time).start();
+        new LocalEtcd(children, programs, account, workplace, List.of(DemoFiles.etcd(ports)), time).start();
     }
 
-    private Injection bootHosts() throws InterruptedException {
+    private FaultInjector bootHosts() throws InterruptedException {
         narrator.step("starting sshd on %s, port %d; the orchestrator manages the hosts over SSH and verifies host keys"
-                .formatted(nodes.stream().map(Host::address).collect(Collectors.joining(", ")), ports.ssh()));
+                .formatted(nodes.stream().map(LocalHost::address).collect(Collectors.joining(", ")), ports.ssh()));
         var sshd = new Sshd(children, programs, account, workplace, ports.ssh(), time);
         sshd.prepare(nodes);
-        var injection = new Injection(workplace, sshd);
+        var injection = new FaultInjector(workplace, sshd);
         for (var node : nodes) {
             injection.boot(node);
         }
         return injection;
     }
 
-    private Api startOrchestrator() throws InterruptedException {
+    private OrchestratorApi startOrchestrator() throws InterruptedException {
         narrator.step("matriarch server --config %s: the orchestrator journals each decision before acting on it"
                 .formatted(workplace.configuration()));
         token = token();
         workplace.write(
                 workplace.configuration(),
                 DemoFiles.configuration(workplace, account, ports, tokenFile(), javaForAgents()));
-        var api = teardown.closing(new Api(URI.create("http://127.0.0.1:" + ports.http()), DemoHosts.CLUSTER, token));
+        var api = teardown.closing(new OrchestratorApi(URI.create("http://127.0.0.1:" + ports.http()), DemoHosts.CLUSTER, token));
         OrchestratorProcess.start(children, workplace, List.of(), api, time);
         return api;
     }
@@ -158,7 +158,7 @@ final class Demo {
             if (Files.notExists(file)) {
                 teardown.closing(() -> Files.deleteIfExists(file));
             }
-            return new TokenFile(file).readOrCreate(SecureChance.system()).value();
+            return new TokenFile(file).readOrCreate(SecureRandoms.system()).value();
         } catch (IOException unusable) {
             throw new InstallationFailure(String.valueOf(unusable.getMessage()));
         }
@@ -172,7 +172,7 @@ final class Demo {
         return !isShipped && isValidSetting && account.canRun(home.resolve("bin/java")) ? home.toString() : "";
     }
 
-    private void applyInventory(Api api) throws InterruptedException {
+    private void applyInventory(OrchestratorApi api) throws InterruptedException {
         narrator.step("matriarch apply %s: creating the cluster on empty hosts".formatted(workplace.inventory()));
         var inventory = DemoFiles.inventory(nodes, ports);
         workplace.write(workplace.inventory(), inventory);
@@ -180,7 +180,7 @@ final class Demo {
                 .steps()
                 .forEach(step -> narrator.remark(step.sentence()));
         narrator.remark("The inventory has no pg_rpo, so each commit waits for a standby while one keeps up.");
-        var progress = new BuildProgress(api, narrator);
+        var progress = new DemoProgress(api, narrator);
         if (!time.await(BUILD_LIMIT, progress::tellWhetherDone)) {
             throw new InstallationFailure("the cluster did not start within " + Narrator.seconds(BUILD_LIMIT));
         }
@@ -188,16 +188,16 @@ final class Demo {
         showTable(api);
     }
 
-    private Stage startClient(Api api, Injection injection) {
+    private RunningCluster startClient(OrchestratorApi api, FaultInjector injection) {
         narrator.step("starting a client that inserts a row on the primary every 10 ms");
         var log = new WriteLog();
         var client = teardown.closing(new WritingClient(new Login(ports.postgres()), nodes, log, time));
-        var stage = new Stage(nodes, api, client, log, injection, narrator, time);
+        var stage = new RunningCluster(nodes, api, client, log, injection, narrator, time);
         client.start(stage.leader());
         return stage;
     }
 
-    private boolean report(Outcome outcome, Stage stage) {
+    private boolean report(Outcome outcome, RunningCluster stage) {
         narrator.say("");
         outcome.lines().forEach(narrator::remark);
         narrator.say("");
@@ -205,19 +205,19 @@ final class Demo {
         return outcome.isGood();
     }
 
-    private void showTable(Api api) {
+    private void showTable(OrchestratorApi api) {
         InstanceTable.lines(api.cluster().rows()).forEach(narrator::remark);
     }
 
     /** Prints the client's interruptions until the demo is stopped. */
-    void watch(Stage stage) throws InterruptedException {
+    void watch(RunningCluster stage) throws InterruptedException {
         var since = time.ticker().nanos();
         while (true) {
             for (var interruption : stage.log().interruptionsAfter(since)) {
                 since = interruption.after().nanos();
                 narrator.progress(sentence(interruption));
             }
-            time.rest(POLL);
+            time.sleep(POLL);
         }
     }
 
@@ -233,7 +233,7 @@ final class Demo {
     }
 
     /** What to try while it runs. */
-    void invite(Stage stage) {
+    void invite(RunningCluster stage) {
         var launcher = Files.isRegularFile(Path.of("matriarch")) ? "./matriarch" : "matriarch";
         var matriarch = ports.http() == Ports.HTTP
                 ? launcher

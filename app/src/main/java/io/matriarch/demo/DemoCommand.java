@@ -2,12 +2,12 @@ package io.matriarch.demo;
 
 import io.matriarch.cli.Subcommand;
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Children;
+import io.matriarch.installation.ChildProcesses;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.Programs;
 import io.matriarch.installation.Teardown;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
@@ -71,13 +71,13 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
 
     /** Lower case, as on the command line. */
     enum FaultOption {
-        none(Script.NONE),
-        postmaster(Script.POSTMASTER),
-        host(Script.HOST);
+        none(DemoPlan.NONE),
+        postmaster(DemoPlan.POSTMASTER),
+        host(DemoPlan.HOST);
 
-        private final Script script;
+        private final DemoPlan script;
 
-        FaultOption(Script script) {
+        FaultOption(DemoPlan script) {
             this.script = script;
         }
     }
@@ -89,7 +89,7 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
                     spec.commandLine(),
                     "--nodes %d: must be between %d and %d".formatted(count, DemoHosts.FEWEST, DemoHosts.MOST));
         }
-        var time = Time.real();
+        var time = RealTime.real();
         var narrator = new Narrator(new PrintWriter(System.out, true, StandardCharsets.UTF_8), time);
         try {
             return prepare(narrator, time);
@@ -99,22 +99,22 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
         }
     }
 
-    private int prepare(Narrator narrator, Time time) {
+    private int prepare(Narrator narrator, RealTime time) {
         var programs = Programs.find();
         var account = Account.unprivileged();
         var nodes = DemoHosts.first(count);
-        var workplace = Workplace.create("matriarch-demo", account);
-        var children = new Children(workplace);
+        var workplace = WorkDirectory.create("matriarch-demo", account);
+        var children = new ChildProcesses(workplace);
         var teardown = new Teardown(workplace, children, time);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> onInterrupt(teardown, narrator), "teardown"));
         var demo = new Demo(nodes, programs, account, workplace, children, teardown, narrator, time);
         return perform(demo, teardown, workplace, narrator);
     }
 
-    private int perform(Demo demo, Teardown teardown, Workplace workplace, Narrator narrator) {
+    private int perform(Demo demo, Teardown teardown, WorkDirectory workplace, Narrator narrator) {
         try {
             var stage = demo.build();
-            var good = demo.play(fault == null ? Script.BOTH : fault.script, stage);
+            var good = demo.play(fault == null ? DemoPlan.BOTH : fault.script, stage);
             if (!once) {
                 demo.invite(stage);
                 demo.watch(stage);
@@ -145,7 +145,7 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
         return FAILED;
     }
 
-    private static int giveUp(String reason, Teardown teardown, Workplace workplace, Narrator narrator) {
+    private static int giveUp(String reason, Teardown teardown, WorkDirectory workplace, Narrator narrator) {
         narrator.say("");
         narrator.say("FAILED: " + reason);
         var left = teardown.run(true);

@@ -2,9 +2,9 @@ package io.matriarch.demo;
 
 import com.typesafe.config.ConfigUtil;
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Etcd;
-import io.matriarch.installation.Host;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.LocalEtcd;
+import io.matriarch.installation.LocalHost;
+import io.matriarch.installation.WorkDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,7 +17,7 @@ final class DemoFiles {
     private DemoFiles() {}
 
     /** The inventory, in YAML. */
-    static String inventory(List<Host> nodes, Ports ports) {
+    static String inventory(List<LocalHost> nodes, Ports ports) {
         var hosts = nodes.stream().map(DemoFiles::host).collect(Collectors.joining());
         return """
                 all:
@@ -42,7 +42,7 @@ final class DemoFiles {
                         Login.USER,
                         Login.PASSWORD,
                         Login.DATABASE,
-                        ports.around().variables("        "));
+                        ports.sidecars().variables("        "));
     }
 
     /**
@@ -50,7 +50,7 @@ final class DemoFiles {
      *
      * @param javaHome a Java runtime for the agents; without one they search for it
      */
-    static String configuration(Workplace workplace, Account account, Ports ports, Path tokenFile, String javaHome) {
+    static String configuration(WorkDirectory workplace, Account account, Ports ports, Path tokenFile, String javaHome) {
         return """
                 matriarch {
                   http.listen = "127.0.0.1:%d"
@@ -86,11 +86,11 @@ final class DemoFiles {
     }
 
     /** The only etcd member. */
-    static Etcd.Member etcd(Ports ports) {
-        return new Etcd.Member("etcd", "127.0.0.1", ports.etcdClient(), ports.etcdPeer(), List.of());
+    static LocalEtcd.Member etcd(Ports ports) {
+        return new LocalEtcd.Member("etcd", "127.0.0.1", ports.etcdClient(), ports.etcdPeer(), List.of());
     }
 
-    private static String host(Host node) {
+    private static String host(LocalHost node) {
         var role = node.instance().seq() == 1 ? "primary" : "replica";
         return "        %s: { pg_seq: %d, pg_role: %s }\n"
                 .formatted(node.address(), node.instance().seq(), role);

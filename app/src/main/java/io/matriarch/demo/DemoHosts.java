@@ -1,6 +1,6 @@
 package io.matriarch.demo;
 
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,9 +16,9 @@ final class DemoHosts {
     private DemoHosts() {}
 
     /** {@code pg-demo-1} on 127.0.0.11, {@code pg-demo-2} on 127.0.0.12 and so on. */
-    static List<Host> first(int count) {
+    static List<LocalHost> first(int count) {
         return IntStream.rangeClosed(1, count)
-                .mapToObj(seq -> new Host(CLUSTER.instance(seq), "127.0.0." + (10 + seq), List.of()))
+                .mapToObj(seq -> new LocalHost(CLUSTER.instance(seq), "127.0.0." + (10 + seq), List.of()))
                 .toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.demo;
 
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -20,16 +20,16 @@ record Login(int port) {
     static final String DATABASE = "demo";
 
     /** A connection to one node, with timeouts of one or two seconds. */
-    Connection connect(Host node) throws SQLException {
+    Connection connect(LocalHost node) throws SQLException {
         return connect(node, 1, 2);
     }
 
     /** For work outside a measurement, which a busy machine may delay. */
-    Connection connectUnhurried(Host node) throws SQLException {
+    Connection connectUnhurried(LocalHost node) throws SQLException {
         return connect(node, 30, 30);
     }
 
-    private Connection connect(Host node, int connectSeconds, int answerSeconds) throws SQLException {
+    private Connection connect(LocalHost node, int connectSeconds, int answerSeconds) throws SQLException {
         var properties = new Properties();
         properties.setProperty("user", USER);
         properties.setProperty("password", PASSWORD);
@@ -45,7 +45,7 @@ record Login(int port) {
     }
 
     /** A connection string with which psql finds the primary. */
-    String url(List<Host> nodes) {
+    String url(List<LocalHost> nodes) {
         var hosts = nodes.stream().map(node -> node.address() + ":" + port).collect(Collectors.joining(","));
         return "postgresql://%s:%s@%s/%s?target_session_attrs=read-write".formatted(USER, PASSWORD, hosts, DATABASE);
     }

@@ -1,6 +1,6 @@
 package io.matriarch.demo;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
@@ -14,12 +14,12 @@ final class Narrator {
     private static final String INDENT = " ".repeat(14);
 
     private final PrintWriter out;
-    private final Time time;
+    private final RealTime time;
     private final long startNanos;
     private final AtomicInteger steps = new AtomicInteger();
     private final AtomicReference<@Nullable Thread> onlyVoice = new AtomicReference<>();
 
-    Narrator(PrintWriter out, Time time) {
+    Narrator(PrintWriter out, RealTime time) {
         this.out = out;
         this.time = time;
         this.startNanos = time.ticker().nanos();

@@ -17,7 +17,7 @@ import java.util.Locale;
 record Outcome(Fault fault, Interruption outage, int acknowledged, int lost, VerificationBody verification) {
 
     /** Measures the fault at {@code nanos}, once the cluster is healthy again. */
-    static Outcome of(Fault fault, long nanos, Stage stage) {
+    static Outcome of(Fault fault, long nanos, RunningCluster stage) {
         var outage = stage.log()
                 .outageAfter(nanos)
                 .orElseThrow(() -> new InstallationFailure("the client saw no outage after the fault"));

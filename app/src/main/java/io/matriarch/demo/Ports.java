@@ -1,6 +1,6 @@
 package io.matriarch.demo;
 
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.runtime.FreePort;
 import java.util.ArrayList;
@@ -17,9 +17,9 @@ import java.util.stream.Stream;
  * @param etcdClient on 127.0.0.1
  * @param etcdPeer on 127.0.0.1
  * @param akka between orchestrators, on 127.0.0.1
- * @param around of the sidecars, on each node
+ * @param sidecars of the sidecars, on each node
  */
-record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcdPeer, int akka, PortsAround around) {
+record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcdPeer, int akka, SidecarPorts sidecars) {
 
     static final int POSTGRES = 5432;
     static final int REST = 8008;
@@ -31,10 +31,10 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
     private static final String LOCAL = "127.0.0.1";
 
     /** The default ports if they are free and {@code mayTakeUsual}, otherwise others. */
-    static Ports free(List<Host> nodes, boolean mayTakeUsual) {
-        var addresses = nodes.stream().map(Host::address).toList();
+    static Ports free(List<LocalHost> nodes, boolean mayUseDefaults) {
+        var addresses = nodes.stream().map(LocalHost::address).toList();
         var local = List.of(LOCAL);
-        var taken = new ArrayList<>(mayTakeUsual ? List.<Integer>of() : List.of(POSTGRES, REST, SSH, HTTP, ETCD));
+        var taken = new ArrayList<>(mayUseDefaults ? List.<Integer>of() : List.of(POSTGRES, REST, SSH, HTTP, ETCD));
         return new Ports(
                 take(POSTGRES, addresses, taken),
                 take(REST, addresses, taken),
@@ -43,7 +43,7 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
                 take(ETCD, local, taken),
                 take(ANY, local, taken),
                 take(ANY, local, taken),
-                PortsAround.free(addresses, mayTakeUsual));
+                SidecarPorts.free(addresses, mayUseDefaults));
     }
 
     /** A note for each port that is not the default. */
@@ -54,11 +54,11 @@ record Ports(int postgres, int rest, int ssh, int http, int etcdClient, int etcd
                         surprise("sshd", SSH, ssh),
                         surprise("the orchestrator", HTTP, http),
                         surprise("etcd", ETCD, etcdClient),
-                        around.higher() == 0
+                        sidecars.offset() == 0
                                 ? List.<String>of()
                                 : List.of(
                                         "some default ports are in use: the ports of services, poolers and exporters are raised by %d"
-                                                .formatted(around.higher())))
+                                                .formatted(sidecars.offset())))
                 .flatMap(List::stream)
                 .toList();
     }

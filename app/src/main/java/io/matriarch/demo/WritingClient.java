@@ -1,8 +1,8 @@
 package io.matriarch.demo;
 
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,13 +21,13 @@ final class WritingClient implements AutoCloseable {
             + " (number int primary key, leader text, at timestamptz default clock_timestamp())";
 
     private final Login login;
-    private final List<Host> nodes;
+    private final List<LocalHost> nodes;
     private final WriteLog log;
-    private final Time time;
+    private final RealTime time;
     private final AtomicInteger next = new AtomicInteger();
     private volatile boolean closed;
 
-    WritingClient(Login login, List<Host> nodes, WriteLog log, Time time) {
+    WritingClient(Login login, List<LocalHost> nodes, WriteLog log, RealTime time) {
         this.login = login;
         this.nodes = nodes;
         this.log = log;
@@ -35,7 +35,7 @@ final class WritingClient implements AutoCloseable {
     }
 
     /** Creates the table on the primary and starts to write. */
-    void start(Host leader) {
+    void start(LocalHost leader) {
         try (var connection = login.connectUnhurried(leader);
                 var statement = connection.createStatement()) {
             statement.execute(TABLE);
@@ -49,7 +49,7 @@ final class WritingClient implements AutoCloseable {
     }
 
     /** The numbers of the rows that are in the table on this node. */
-    BitSet rowsOn(Host node) {
+    BitSet rowsOn(LocalHost node) {
         try (var connection = login.connectUnhurried(node);
                 var statement = connection.createStatement();
                 var rows = statement.executeQuery("select number from written")) {
@@ -64,7 +64,7 @@ final class WritingClient implements AutoCloseable {
         }
     }
 
-    private void work(Host node) {
+    private void work(LocalHost node) {
         while (!closed) {
             try (var connection = login.connect(node)) {
                 write(node, connection);
@@ -80,7 +80,7 @@ final class WritingClient implements AutoCloseable {
     }
 
     /** Asks a standby whether it was promoted, because a failed write would fill its log. */
-    private void write(Host node, Connection connection) throws SQLException, InterruptedException {
+    private void write(LocalHost node, Connection connection) throws SQLException, InterruptedException {
         try (var asking = connection.prepareStatement("select pg_is_in_recovery()");
                 var writing = connection.prepareStatement("insert into written (number, leader) values (?, ?)")) {
             var leads = false;
@@ -98,14 +98,14 @@ final class WritingClient implements AutoCloseable {
                     log.add(new Acknowledgement(
                             node.instance(), number, time.ticker().nanos()));
                 }
-                time.rest(PERIOD);
+                time.sleep(PERIOD);
             }
         }
     }
 
     private boolean pause() {
         try {
-            time.rest(PERIOD);
+            time.sleep(PERIOD);
             return true;
         } catch (InterruptedException interrupted) {
             return false;

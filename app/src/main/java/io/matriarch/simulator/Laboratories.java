@@ -6,10 +6,10 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.determinism.JvmProcess;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.mutant.Drills;
+import io.matriarch.simulator.mutant.MutantScenarios;
 import io.matriarch.simulator.mutant.Mutants;
 import io.matriarch.simulator.run.ExemptionBudget;
-import io.matriarch.simulator.run.Laboratory;
+import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.run.MutantRows;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.io.IOException;
@@ -29,9 +29,9 @@ final class Laboratories {
 
     private Laboratories() {}
 
-    static Laboratory real() {
+    static TrialEnvironment real() {
         quieten();
-        return new Laboratory(
+        return new TrialEnvironment(
                 new RealTrials(),
                 Ticker.system(),
                 Ticker.processor(),
@@ -47,7 +47,7 @@ final class Laboratories {
     }
 
     private static List<StoredPlan> plans() {
-        var drills = Drills.all(TrialSettings.defaults(Calibration.shipped()));
+        var drills = MutantScenarios.all(TrialSettings.defaults(Calibration.shipped()));
         return Stream.concat(Corpus.all().stream(), drills.stream()).toList();
     }
 

@@ -2,14 +2,14 @@ package io.matriarch.simulator;
 
 import io.matriarch.cli.Subcommand;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.determinism.Dictation;
+import io.matriarch.simulator.determinism.DigestOutput;
 import io.matriarch.simulator.fault.PlanError;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.live.Feasibility;
 import io.matriarch.simulator.report.BuildInfo;
 import io.matriarch.simulator.report.Outcome;
@@ -18,17 +18,17 @@ import io.matriarch.simulator.run.Console;
 import io.matriarch.simulator.run.CorpusRun;
 import io.matriarch.simulator.run.Failures;
 import io.matriarch.simulator.run.Gate;
-import io.matriarch.simulator.run.Laboratory;
+import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.run.LiveRun;
 import io.matriarch.simulator.run.OneTrial;
 import io.matriarch.simulator.run.ReportFiles;
 import io.matriarch.simulator.run.SeedRun;
 import io.matriarch.simulator.run.SelfTests;
-import io.matriarch.simulator.run.Setup;
-import io.matriarch.simulator.settings.OwnSettings;
+import io.matriarch.simulator.run.RunOptions;
+import io.matriarch.simulator.settings.CustomSettings;
 import io.matriarch.simulator.settings.SettingsFile;
 import io.matriarch.simulator.settings.SettingsReading;
-import io.matriarch.simulator.story.Story;
+import io.matriarch.simulator.story.TracePrinter;
 import io.matriarch.simulator.trial.Seeds;
 import io.matriarch.simulator.trial.TrialFailure;
 import io.matriarch.simulator.trial.TrialSettings;
@@ -92,7 +92,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
     private static final String USUAL_PROFILE = "single-fault";
     private static final Pattern SECONDS = Pattern.compile("([0-9]{1,5})(\\.[0-9]{1,3})?s?");
 
-    private final Supplier<Laboratory> laboratory;
+    private final Supplier<TrialEnvironment> laboratory;
 
     @Option(
             names = {"-h", "--help"},
@@ -230,7 +230,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
     }
 
     /** The laboratory is created only when trials are to run. */
-    SimulateCommand(Supplier<Laboratory> laboratory) {
+    SimulateCommand(Supplier<TrialEnvironment> laboratory) {
         this.laboratory = laboratory;
     }
 
@@ -243,23 +243,23 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         try {
             return dictate ? dictate(setup) : run(setup, console);
         } catch (IOException | TrialFailure | IllegalStateException broken) {
-            console.warn(Failures.said(broken));
+            console.warn(Failures.describe(broken));
             return Outcome.INTERNAL;
         }
     }
 
     /** For {@code --check-determinism} in the JVM that started this one. */
-    private int dictate(Setup setup) {
+    private int dictate(RunOptions setup) {
         var out = spec.commandLine().getOut();
         if (replay != null) {
             var seed = seed("--replay", replay);
             try (var runner = laboratory.get().runners().get()) {
-                Dictation.happenings(runner, setup.settings(), setup.settings().draw(setup.profile(), seed), seed, out);
+                DigestOutput.happenings(runner, setup.settings(), setup.settings().draw(setup.profile(), seed), seed, out);
             }
             return Outcome.PASSED.exitCode();
         }
         try {
-            Dictation.digests(laboratory.get().trials(setup, History.Precision.WORDS), seeds(), out);
+            DigestOutput.digests(laboratory.get().trials(setup, History.Precision.WORDS), seeds(), out);
             return Outcome.PASSED.exitCode();
         } catch (InterruptedException stopped) {
             return Outcome.INTERNAL;
@@ -270,7 +270,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         return seeds == null ? USUAL_SEEDS : parsed("--seeds", seeds, Seeds::parse);
     }
 
-    private int run(Setup setup, Console console) throws IOException {
+    private int run(RunOptions setup, Console console) throws IOException {
         if (replay != null) {
             return new OneTrial(laboratory.get(), setup, console).replay(seed("--replay", replay), until());
         }
@@ -305,8 +305,8 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                 : new SeedRun(laboratory.get(), setup, console).run(range);
     }
 
-    private int live(Setup setup, Console console) throws IOException {
-        var where = network == null ? Net.USUAL : parsed("--network", network, Net::parse);
+    private int live(RunOptions setup, Console console) throws IOException {
+        var where = network == null ? LabNetwork.DEFAULT : parsed("--network", network, LabNetwork::parse);
         var run = new LiveRun(
                 laboratory.get(),
                 setup,
@@ -360,14 +360,14 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         }
     }
 
-    private boolean runsOperations(Setup setup) {
+    private boolean runsOperations(RunOptions setup) {
         return live
                 && plan == null
                 && OperationRounds.PROFILE.equals(
                         profile == null ? setup.profile().name() : profile);
     }
 
-    private void checkOperations(Setup setup) {
+    private void checkOperations(RunOptions setup) {
         if (!runsOperations(setup) && (output != null || postgresql != null)) {
             throw usage(
                     "%s requires --live --profile operations".formatted(output == null ? "--postgresql" : "--output"));
@@ -380,7 +380,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         }
     }
 
-    private Setup setup() {
+    private RunOptions setup() {
         var own = settings();
         // Live rounds draw their own faults, and take none from a profile.
         var named = profile == null || (live && profile.equals(OperationRounds.PROFILE))
@@ -393,7 +393,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                 throw usage("--out '%s': cannot write reports to this directory: %s".formatted(out, no));
             }
         }
-        return new Setup(
+        return new RunOptions(
                 own.trial(),
                 own.declaresRpo(),
                 named,
@@ -403,10 +403,10 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
                 BuildInfo.read());
     }
 
-    private OwnSettings settings() {
+    private CustomSettings settings() {
         var defaults = TrialSettings.defaults(Calibration.shipped());
         if (config == null) {
-            return new OwnSettings(defaults, false, Optional.empty());
+            return new CustomSettings(defaults, false, Optional.empty());
         }
         return switch (SettingsFile.load(config, defaults, Laboratories::calibration)) {
             case SettingsReading.Loaded(var settings) -> settings;
@@ -449,7 +449,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
 
     private Duration until() {
         if (until == null) {
-            return Story.TO_THE_END;
+            return TracePrinter.TO_THE_END;
         }
         if (!SECONDS.matcher(until).matches()) {
             throw usage("--until '%s': expected seconds of virtual time, such as 42 or 42.5s".formatted(until));

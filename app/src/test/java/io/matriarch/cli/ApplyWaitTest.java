@@ -53,7 +53,7 @@ final class ApplyWaitTest {
         var writer = new PrintWriter(out, true);
         var nanos = new AtomicLong();
         try (var api = TestApi.empty()) {
-            builtAtOnce(api, ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), rpoBytes));
+            builtAtOnce(api, ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), rpoBytes));
             var shell = new Shell(
                     writer,
                     writer,

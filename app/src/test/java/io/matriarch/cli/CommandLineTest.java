@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.TestApi;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;

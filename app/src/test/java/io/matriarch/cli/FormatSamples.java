@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.Pledge;
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.PersistedState;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.serialization.EventManifests;
@@ -20,7 +20,7 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.trial.Trial;
@@ -50,7 +50,7 @@ final class FormatSamples {
             "ToAgent", ToAgent.class,
             "FromAgent", FromAgent.class,
             "AgentReport", AgentReport.class,
-            "Pledge", Pledge.class);
+            "Pledge", PersistedState.class);
 
     private static final Path GOLDEN = Path.of("persistence/src/test/resources/golden");
     private static final Path JOURNALS = Path.of("persistence/src/test/resources/released");
@@ -91,7 +91,7 @@ final class FormatSamples {
         Files.write(
                 own.resolve("watchdog.txt"),
                 Files.readAllLines(orders).stream()
-                        .map(line -> Vigil.parse(line).orElseThrow().line())
+                        .map(line -> WatchdogDeadline.parse(line).orElseThrow().line())
                         .toList());
     }
 
@@ -145,24 +145,24 @@ final class FormatSamples {
         }
     }
 
-    private void on(Happening happening, Map<String, ClusterState> states) {
-        if (happening instanceof Happening.AtSite site) {
+    private void on(TraceEvent happening, Map<String, ClusterState> states) {
+        if (happening instanceof TraceEvent.AtSite site) {
             on(site.happening(), states);
-        } else if (happening instanceof Happening.JournalReplaced replaced) {
+        } else if (happening instanceof TraceEvent.JournalReplaced replaced) {
             states.put(PersistenceIds.of(replaced.state().name()), replaced.state());
-        } else if (happening instanceof Happening.EventPersisted row) {
+        } else if (happening instanceof TraceEvent.EventPersisted row) {
             var id = row.persistenceId();
             var state = states.getOrDefault(id, ClusterState.unknown(PersistenceIds.cluster(id)))
                     .evolve(row.event());
             states.put(id, state);
             event(row.event(), false);
             snapshot(state, false);
-        } else if (happening instanceof Happening.Told told) {
+        } else if (happening instanceof TraceEvent.Told told) {
             message(ToAgent.class, told.message(), false);
-        } else if (happening instanceof Happening.Heard heard) {
+        } else if (happening instanceof TraceEvent.Heard heard) {
             message(AgentReport.class, heard.report(), false);
-        } else if (happening instanceof Happening.PledgeSaved saved) {
-            message(Pledge.class, saved.pledge(), false);
+        } else if (happening instanceof TraceEvent.PledgeSaved saved) {
+            message(PersistedState.class, saved.pledge(), false);
         }
     }
 

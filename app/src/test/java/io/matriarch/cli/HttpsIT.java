@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.matriarch.cli.internal.shell.Shell;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class HttpsIT {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        Time.real()
+        RealTime.real()
                 .await(
                         Duration.ofMinutes(2),
                         () -> !server.isAlive() || listensOn(log).isPresent());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.testing.JournalServers;
 import io.matriarch.testing.TestOrchestrator;
 import io.matriarch.testing.UnmanagedJournal;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 final class JournalFailoverSystemIT {
 
-    private static final Net NET = new Net("mxjf", "10.97.22");
+    private static final LabNetwork NET = new LabNetwork("mxjf", "10.97.22");
     private static final String CLUSTER = "pg-live";
     private static final String DATABASE = "live";
 

@@ -3,8 +3,8 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cli.internal.shell.Shell;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.protocol.agent.Secret;
@@ -13,7 +13,7 @@ import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.testing.JournalServers;
 import io.matriarch.testing.LabMachine;
 import io.matriarch.testing.TestOrchestrator;
@@ -40,9 +40,9 @@ final class OrchestratorsLab implements AutoCloseable {
 
     static final Duration LIMIT = Duration.ofMinutes(2);
 
-    final Time time = Time.real();
+    final RealTime time = RealTime.real();
     final Lab lab;
-    final Workplace workplace = new Workplace(
+    final WorkDirectory workplace = new WorkDirectory(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
 
     private final List<TestOrchestrator> machines = new ArrayList<>();
@@ -51,9 +51,9 @@ final class OrchestratorsLab implements AutoCloseable {
     /** What a run of the command line printed. */
     record Result(int exitCode, String out, String err) {}
 
-    OrchestratorsLab(Net net) throws InterruptedException, IOException {
+    OrchestratorsLab(LabNetwork net) throws InterruptedException, IOException {
         var defaults = ClusterSettings.defaults();
-        lab = Lab.build(net, defaults.withBounds(defaults.rto(), 0), 3, time, _ -> {});
+        lab = Lab.build(net, defaults.withRtoAndRpo(defaults.rto(), 0), 3, time, _ -> {});
         lab.orchestrator().kill();
         for (var number = 1; number <= 3; number++) {
             machines.add(new TestOrchestrator(

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.installation.Programs;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -50,8 +50,8 @@ final class ReleaseCapture {
         var jar = Path.of(arguments[0]);
         var format = Integer.parseInt(arguments[1]);
         var defaults = ClusterSettings.defaults();
-        var quorum = defaults.withBounds(defaults.rto(), 0);
-        try (var lab = Lab.build(jar, new Net("mxcap", "10.97.77"), quorum, 3, Time.real(), IO::println)) {
+        var quorum = defaults.withRtoAndRpo(defaults.rto(), 0);
+        try (var lab = Lab.build(jar, new LabNetwork("mxcap", "10.97.77"), quorum, 3, RealTime.real(), IO::println)) {
             var capture = new ReleaseCapture(lab, Path.of("app/src/test/resources/released/format-" + format, "lab"));
             capture.rewindThePrimary();
             lab.orchestrator().kill();
@@ -79,7 +79,7 @@ final class ReleaseCapture {
         await("the failover", () -> !primaries().isEmpty());
         old.cut(false);
         old.boot();
-        await("the rewind", () -> isPrimary(old, "f") && lab.isWell());
+        await("the rewind", () -> isPrimary(old, "f") && lab.isHealthy());
         awaitSynchronousStandbys();
     }
 
@@ -91,13 +91,13 @@ final class ReleaseCapture {
                         .ask("select count(*) from pg_stat_replication where sync_state = 'quorum'")
                         .filter("2"::equals)
                         .isPresent());
-        lab.time().rest(Duration.ofSeconds(5));
+        lab.time().sleep(Duration.ofSeconds(5));
     }
 
     private void letAgentsDecide() throws InterruptedException {
         primaries().getFirst().crash();
         await("the agents' failover", () -> !primaries().isEmpty());
-        lab.time().rest(Duration.ofSeconds(10));
+        lab.time().sleep(Duration.ofSeconds(10));
     }
 
     private List<LabHost> primaries() {

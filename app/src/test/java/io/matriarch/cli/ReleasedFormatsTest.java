@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.access.TokenText;
-import io.matriarch.agent.Pledge;
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.PersistedState;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.internal.access.RoleCatalog;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.json.ProtocolJson;
@@ -127,7 +127,7 @@ final class ReleasedFormatsTest {
     static Stream<Arguments> nodeFiles() {
         return Stream.of(
                 Arguments.of("agent/config.json", AgentConfig.class),
-                Arguments.of("agent/state.json", Pledge.class),
+                Arguments.of("agent/state.json", PersistedState.class),
                 Arguments.of("agent/etcd.json", EtcdConnection.class),
                 Arguments.of("pooled-roles.json", RoleCatalog.class),
                 Arguments.of("quarantine/summary.json", QuarantinedWal.class));
@@ -165,7 +165,7 @@ final class ReleasedFormatsTest {
         assertThat(Files.readAllLines(FILES.resolve(format).resolve("watchdog.txt")))
                 .isNotEmpty()
                 .allSatisfy(
-                        line -> assertThat(Vigil.parse(line).map(Vigil::line)).contains(line));
+                        line -> assertThat(WatchdogDeadline.parse(line).map(WatchdogDeadline::line)).contains(line));
     }
 
     @Test

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.agent.internal.access.RoleCatalog;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.lease.DeciderKeys;
@@ -50,7 +50,7 @@ final class ReleasedLabsTest {
 
     private static final Map<String, Class<?>> NODE_FILES = Map.of(
             "config.json", AgentConfig.class,
-            "state.json", Pledge.class,
+            "state.json", PersistedState.class,
             "etcd.json", EtcdConnection.class,
             "pooled-roles.json", RoleCatalog.class,
             "summary.json", QuarantinedWal.class);
@@ -170,8 +170,8 @@ final class ReleasedLabsTest {
         var settings = ProtocolJson.read(Files.readString(node.resolve("agent/config.json")), AgentConfig.class)
                 .settings();
 
-        assertThat(node.resolve("data/postgresql.conf")).content().contains(settings.parameterMark());
-        assertThat(node.resolve("pooled-roles.json")).content().contains(settings.contentsMark());
+        assertThat(node.resolve("data/postgresql.conf")).content().contains(settings.parameterDigest());
+        assertThat(node.resolve("pooled-roles.json")).content().contains(settings.databaseObjectsDigest());
     }
 
     private static Path lab(int format) {

@@ -2,7 +2,7 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.testing.TestOrchestrator;
 import io.matriarch.testing.UnmanagedJournal;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SuppressWarnings("NullAway.Init") // set in @BeforeAll
 final class SeveralOrchestratorsSystemIT {
 
-    private static final Net NET = new Net("mxso", "10.97.21");
+    private static final LabNetwork NET = new LabNetwork("mxso", "10.97.21");
     private static final String CLUSTER = "pg-live";
     private static final String JOURNAL = "journal";
     private static final String SPARE_JOURNAL = "spare";
@@ -125,7 +125,7 @@ final class SeveralOrchestratorsSystemIT {
     void aPauseOfFiveSecondsDownsNeither() throws Exception {
         for (var node : rig.nodes()) {
             node.machine().signal("STOP");
-            rig.time.rest(Duration.ofSeconds(5));
+            rig.time.sleep(Duration.ofSeconds(5));
             node.machine().signal("CONT");
             assertThat(node.awaitExit(Duration.ofSeconds(12))).isEmpty();
             assertThat(rig.nodes()).allMatch(each -> each.api().isReady());
@@ -165,7 +165,7 @@ final class SeveralOrchestratorsSystemIT {
                 var servers = rounds % 2 == 0 ? rig.nodes() : rig.nodes().reversed();
                 pauseAndResume(servers);
                 succeeds(servers, "list");
-                rig.time.rest(Duration.ofMillis(100));
+                rig.time.sleep(Duration.ofMillis(100));
             }
             return rounds;
         });
@@ -176,7 +176,7 @@ final class SeveralOrchestratorsSystemIT {
                 assertThat(node.awaitExit(EXIT)).hasValue(SIGTERM_EXIT);
                 rig.startAll();
                 // Until the first shards have been moved back.
-                rig.time.rest(Duration.ofSeconds(11));
+                rig.time.sleep(Duration.ofSeconds(11));
             }
         } finally {
             running.set(false);

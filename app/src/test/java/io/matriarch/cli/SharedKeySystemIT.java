@@ -2,7 +2,7 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.testing.TestOrchestrator;
 import io.matriarch.testing.UnmanagedJournal;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SharedKeySystemIT {
 
-    private static final Net NET = new Net("mxsk", "10.97.37");
+    private static final LabNetwork NET = new LabNetwork("mxsk", "10.97.37");
     private static final String DATABASE = "journal";
     private static final String ENCRYPTED = "secrets with key";
 

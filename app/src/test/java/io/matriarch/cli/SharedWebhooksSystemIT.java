@@ -2,7 +2,7 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.testing.TestOrchestrator;
 import io.matriarch.testing.UnmanagedJournal;
 import io.matriarch.testing.WebhookReceiver;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 final class SharedWebhooksSystemIT {
 
-    private static final Net NET = new Net("mxwh", "10.97.41");
+    private static final LabNetwork NET = new LabNetwork("mxwh", "10.97.41");
     private static final String JOURNAL = "journal";
 
     @Test

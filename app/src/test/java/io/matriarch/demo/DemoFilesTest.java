@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.protocol.spec.MetricsSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class DemoFilesTest {
 
-    private static final Ports PORTS = new Ports(5432, 8008, 2222, 7400, 2379, 2380, 2551, new PortsAround(0));
+    private static final Ports PORTS = new Ports(5432, 8008, 2222, 7400, 2379, 2380, 2551, new SidecarPorts(0));
 
     @Test
     void declaresTheFirstNodePrimaryAndTheOthersReplicas() {
@@ -39,7 +39,7 @@ final class DemoFilesTest {
 
     @Test
     void movesWhatIsAroundPostgresTogetherAndChangesNothingElse() {
-        var moved = around(new Ports(5432, 8008, 2222, 7400, 2379, 2380, 2551, new PortsAround(1000)));
+        var moved = around(new Ports(5432, 8008, 2222, 7400, 2379, 2380, 2551, new SidecarPorts(1000)));
         var usual = around(PORTS);
         assertThat(moved.services()).hasSameSizeAs(usual.services());
         for (var service : usual.services()) {
@@ -58,7 +58,7 @@ final class DemoFilesTest {
                 .contains(new MetricsSpec(Optional.of(10_630), Optional.of(10_631), Optional.of(10_080)));
     }
 
-    private static Periphery around(Ports ports) {
+    private static SidecarSettings around(Ports ports) {
         var read = InventoryParser.parse("demo.yml", DemoFiles.inventory(DemoHosts.first(2), ports), Map.of());
         assertThat(read).isInstanceOf(InventoryReading.Accepted.class);
         return ((InventoryReading.Accepted) read)
@@ -67,7 +67,7 @@ final class DemoFilesTest {
                 .orElseThrow()
                 .spec()
                 .settings()
-                .around();
+                .sidecars();
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.matriarch.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,7 +16,7 @@ final class PortsTest {
         var nodes = DemoHosts.first(9);
         try (var taken =
                 new ServerSocket(0, 1, InetAddress.ofLiteral(nodes.getLast().address()))) {
-            var addresses = nodes.stream().map(Host::address).toList();
+            var addresses = nodes.stream().map(LocalHost::address).toList();
             var chosen = Ports.take(taken.getLocalPort(), addresses, new ArrayList<>());
 
             assertThat(chosen).isPositive().isNotEqualTo(taken.getLocalPort());
@@ -34,9 +34,9 @@ final class PortsTest {
 
     @Test
     void saysWhatIsNotWhereOneWouldLookForIt() {
-        assertThat(new Ports(5432, 8008, 2222, 7400, 2379, 1, 2, new PortsAround(0)).surprises())
+        assertThat(new Ports(5432, 8008, 2222, 7400, 2379, 1, 2, new SidecarPorts(0)).surprises())
                 .isEmpty();
-        assertThat(new Ports(40_001, 8008, 2222, 7400, 2379, 1, 2, new PortsAround(0)).surprises())
+        assertThat(new Ports(40_001, 8008, 2222, 7400, 2379, 1, 2, new SidecarPorts(0)).surprises())
                 .containsExactly("default port 5432 is in use: using another for PostgreSQL, port 40001");
     }
 }

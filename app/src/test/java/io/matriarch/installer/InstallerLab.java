@@ -1,6 +1,6 @@
 package io.matriarch.installer;
 
-import io.matriarch.installation.Api;
+import io.matriarch.installation.OrchestratorApi;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.TestHosts;
@@ -107,7 +107,7 @@ final class InstallerLab implements AutoCloseable {
 
     void startOrchestrator() {
         start("server", java("server", "--config", "matriarch.conf"));
-        await(new Api(URI.create("http://" + server), new ClusterName("any"), "")::isReady);
+        await(new OrchestratorApi(URI.create("http://" + server), new ClusterName("any"), "")::isReady);
     }
 
     TestHosts.Result matriarch(String... arguments) {

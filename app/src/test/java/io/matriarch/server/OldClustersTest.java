@@ -8,7 +8,7 @@ import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderSnapshot;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.journal.JournalConfig;
@@ -137,15 +137,15 @@ final class OldClustersTest {
     private record Etcd(Optional<Predicate<String>> has) implements EtcdCaller {
 
         @Override
-        public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
+        public <R> void call(EtcdStep<R> step, Duration patience, Consumer<R> done) {
             has.ifPresent(exists -> {
-                var request = (LeaseStep.Transact<R>) step;
+                var request = (EtcdStep.Transact<R>) step;
                 var read = request.transaction().then().stream()
                         .map(operation -> ((EtcdTransaction.Operation.Read) operation).key())
                         .map(key -> Optional.of(new EtcdTransaction.Stored("", 1, 1)).filter(_ -> exists.test(key)))
                         .toList();
                 var end = request.then().apply(new EtcdReply.Answer<>(new EtcdTransaction.Answer(true, read, 1)));
-                done.accept(((LeaseStep.Done<R>) end).result());
+                done.accept(((EtcdStep.Done<R>) end).result());
             });
         }
 

@@ -1,6 +1,6 @@
 package io.matriarch.simulator;
 
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ public final class AddressSudoRules implements AutoCloseable {
     /** What is there takes the place of the same in {@code /etc}. */
     private final List<Path> settingsOfHosts;
 
-    public AddressSudoRules(Net net, int nodes) throws IOException {
+    public AddressSudoRules(LabNetwork net, int nodes) throws IOException {
         settingsOfHosts = IntStream.rangeClosed(1, nodes)
                 .mapToObj(node -> Path.of("/etc/netns/%s-n%d".formatted(net.prefix(), node)))
                 .toList();

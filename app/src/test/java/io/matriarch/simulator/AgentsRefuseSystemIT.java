@@ -2,11 +2,11 @@ package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,11 +25,11 @@ final class AgentsRefuseSystemIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int POSTGRES = 5432;
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
 
     @Test
     void aLostPrimaryIsNotReplacedAgainstAPauseATagOrPgRpo() throws Exception {
-        try (var lab = Lab.build(new Net("mxar", "10.97.36"), ClusterSettings.defaults(), 3, time, _ -> {})) {
+        try (var lab = Lab.build(new LabNetwork("mxar", "10.97.36"), ClusterSettings.defaults(), 3, time, _ -> {})) {
             var first = lab.hosts().getFirst();
             var standbys = lab.hosts().subList(1, 3);
 
@@ -49,7 +49,7 @@ final class AgentsRefuseSystemIT {
             standbys.forEach(standby -> standby.refusePostgres(POSTGRES, false));
             await(
                     "the standbys to catch up",
-                    () -> lab.isWell() && lab.etcd().holder(ahead).isEmpty());
+                    () -> lab.isHealthy() && lab.etcd().holder(ahead).isEmpty());
 
             var inventory =
                     Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid(), "inventory.yml");
@@ -84,7 +84,7 @@ final class AgentsRefuseSystemIT {
     private void awaitStored(Lab lab, String text) throws InterruptedException {
         await(text + " in etcd", () -> {
             var state = lab.etcd().holder(lab.settings().namespace() + lab.cluster() + "/decider/base");
-            return lab.isWell() && state.contains(text) && !state.contains("\"suspicion\":{");
+            return lab.isHealthy() && state.contains(text) && !state.contains("\"suspicion\":{");
         });
     }
 

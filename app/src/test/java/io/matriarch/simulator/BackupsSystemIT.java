@@ -3,7 +3,7 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.simulator.lab.LabHost;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -33,7 +33,7 @@ final class BackupsSystemIT {
             open.matriarch("list", NAME);
             System.out.println("logs: " + open.lab.keepLogs());
         }
-        new Workplace(repositories).delete();
+        new WorkDirectory(repositories).delete();
     }
 
     @Test

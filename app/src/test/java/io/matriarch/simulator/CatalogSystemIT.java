@@ -3,8 +3,8 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Workplace;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.installation.WorkDirectory;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class CatalogSystemIT {
 
-    private static final Net NET = new Net("mxcg", "10.97.67");
+    private static final LabNetwork NET = new LabNetwork("mxcg", "10.97.67");
     private static final String LOGIN = "select rolcanlogin from pg_roles where rolname = 'clerk'";
     private static final String VERIFIER = "select rolpassword from pg_authid where rolname = 'clerk'";
     private static final String SHOP = "select oid from pg_database where datname = 'shop'";
@@ -46,7 +46,7 @@ final class CatalogSystemIT {
             cluster.succeed("replay", cluster.cluster, "--verify");
             assertThat(sql(cluster, SHOP)).isEqualTo(shop);
         } finally {
-            new Workplace(repository).delete();
+            new WorkDirectory(repository).delete();
         }
     }
 

@@ -38,6 +38,6 @@ final class ColdUpgrade {
                     .as("PostgreSQL of %s ends", host)
                     .isTrue();
         }
-        lab.time().rest(KEYS_EXPIRE);
+        lab.time().sleep(KEYS_EXPIRE);
     }
 }

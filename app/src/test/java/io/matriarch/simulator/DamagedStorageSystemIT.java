@@ -6,7 +6,7 @@ import io.matriarch.installation.Programs;
 import io.matriarch.protocol.internal.drain.DrainOrder;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ final class DamagedStorageSystemIT {
 
     DamagedStorageSystemIT() throws Exception {
         site = new OperatedLab(
-                new Net("mxds", "10.97.61"), ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), 0));
+                new LabNetwork("mxds", "10.97.61"), ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0));
         primary = site.primary();
         first = site.standbys().getFirst();
         second = site.standbys().getLast();
@@ -64,7 +64,7 @@ final class DamagedStorageSystemIT {
                                 .holder(site.lab.settings().namespace() + site.cluster + "/sync")
                                 .contains("\"former\":[]"));
         // The order of an earlier switchover would resume a replay that this test pauses.
-        site.lab.time().rest(DrainOrder.VALID_FOR);
+        site.lab.time().sleep(DrainOrder.VALID_FOR);
         leaveEarlierDamageBehind();
         since = site.mark();
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ final class FillingDisksSystemIT {
     private static final String BULK = "insert into bulk select repeat('x', 1000) from generate_series(1, 1000)";
 
     private final OperatedLab site = new OperatedLab(
-            new Net("mxfd", "10.97.131"), ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), 0));
+            new LabNetwork("mxfd", "10.97.131"), ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0));
     private final List<LabHost> hosts = site.lab.hosts();
     private final ConcurrentLinkedQueue<String> failedReads = new ConcurrentLinkedQueue<>();
     private final AtomicLong reads = new AtomicLong();
@@ -111,7 +111,7 @@ final class FillingDisksSystemIT {
                 site.await("the agent's replacement", () -> pid.lastModified() > written);
                 awaitRefusal(primary);
                 var size = bulkBytes(primary);
-                site.lab.time().rest(Duration.ofSeconds(5));
+                site.lab.time().sleep(Duration.ofSeconds(5));
                 assertThat(bulkBytes(primary))
                         .as("with a writer that overrides the refusal")
                         .isEqualTo(size);
@@ -137,7 +137,7 @@ final class FillingDisksSystemIT {
             while (loaded) {
                 ServiceClients.ask(connection, "select exists (select from bulk)");
                 reads.incrementAndGet();
-                site.lab.time().rest(Duration.ofMillis(50));
+                site.lab.time().sleep(Duration.ofMillis(50));
             }
         } catch (SQLException | InterruptedException failed) {
             failedReads.add(host + ": " + failed);
@@ -147,7 +147,7 @@ final class FillingDisksSystemIT {
     private void write(LabHost host, String... statements) {
         while (loaded) {
             try {
-                site.lab.time().rest(Duration.ofMillis(50));
+                site.lab.time().sleep(Duration.ofMillis(50));
                 execute(host, statements);
             } catch (SQLException refused) {
                 // It tries again, as an application would.

@@ -2,8 +2,8 @@ package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
@@ -13,7 +13,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.testing.WebhookReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,22 +52,22 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // made before all tests
 final class HooksAndZonesSystemIT {
 
-    private static final Net NET = new Net("mxhz", "10.97.40");
-    private static final Workplace FILES = new Workplace(
+    private static final LabNetwork NET = new LabNetwork("mxhz", "10.97.40");
+    private static final WorkDirectory FILES = new WorkDirectory(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
     private static final String EVENTS = "failover, switchover, instance-task";
 
     /** Notes its arguments in its working directory, and never ends while the file {@code slow} is there. */
     private static final String CALLBACK = "/bin/sh -c 'echo $* >> calls; test ! -e slow || sleep 600' sh";
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
     private Lab lab;
     private WebhookReceiver receiver;
 
     @BeforeAll
     void build() throws Exception {
         var defaults = ClusterSettings.defaults();
-        lab = Lab.build(NET, defaults.withBounds(defaults.rto(), 0), 3, time, _ -> {});
+        lab = Lab.build(NET, defaults.withRtoAndRpo(defaults.rto(), 0), 3, time, _ -> {});
         receiver = new WebhookReceiver(NET);
         lab.orchestrator().kill();
         Files.writeString(FILES.configuration(), receiver.setting(EVENTS), StandardOpenOption.APPEND);
@@ -108,18 +108,18 @@ final class HooksAndZonesSystemIT {
     void callbacksGetPatronisArguments() throws Exception {
         await(
                 "the first reload",
-                () -> IntStream.rangeClosed(1, 3).allMatch(seq -> !calls(seq).isEmpty()) && lab.isWell());
+                () -> IntStream.rangeClosed(1, 3).allMatch(seq -> !calls(seq).isEmpty()) && lab.isHealthy());
         forgetCalls();
 
         apply("5MB");
         awaitCalls(1, "on_reload primary pg-live");
         awaitCalls(2, "on_reload replica pg-live");
-        await("the end of the rollout", lab::isWell);
+        await("the end of the rollout", lab::isHealthy);
         forgetCalls();
 
         lab.api().restart(host(2).instance());
         awaitCalls(2, "on_restart replica pg-live");
-        await("the restarted standby", lab::isWell);
+        await("the restarted standby", lab::isHealthy);
         forgetCalls();
 
         lab.api().switchover();
@@ -142,7 +142,7 @@ final class HooksAndZonesSystemIT {
             host.killAgent();
             await(
                     "on_start from the next agent of " + host,
-                    () -> !calls(host.instance().seq()).isEmpty() && lab.isWell());
+                    () -> !calls(host.instance().seq()).isEmpty() && lab.isHealthy());
         }
         lab.api()
                 .restart(lab.hosts().stream()
@@ -150,7 +150,7 @@ final class HooksAndZonesSystemIT {
                         .findFirst()
                         .orElseThrow()
                         .instance());
-        await("a hung request", () -> receiver.unanswered() > 0 && lab.isWell());
+        await("a hung request", () -> receiver.unanswered() > 0 && lab.isHealthy());
         awaitSettledSet();
 
         var hindered = failOver();
@@ -192,12 +192,12 @@ final class HooksAndZonesSystemIT {
     @Test
     @Order(4)
     void theLossOfThePrimarysZoneAndTheOrchestratorLosesNoWrite() throws Exception {
-        await("a healthy cluster", lab::isWell);
+        await("a healthy cluster", lab::isHealthy);
         if (primary().equals(host(3))) {
             lab.api().switchover();
             await(
                     "a primary in the preferred zone",
-                    () -> lab.isWell() && !primary().equals(host(3)));
+                    () -> lab.isHealthy() && !primary().equals(host(3)));
         }
         awaitSynchronous(primary().instance().seq(), "pg-live-3");
         var acknowledged = new AtomicInteger();
@@ -208,7 +208,7 @@ final class HooksAndZonesSystemIT {
         // Without the setting, the standby beside the primary would go on acknowledging.
         host(3).drop(primary().address(), false, true);
         var primaryAddress = primary().address();
-        time.rest(Duration.ofMillis(300));
+        time.sleep(Duration.ofMillis(300));
         lab.orchestrator().kill();
         var start = time.ticker().nanos();
         host(1).crash();
@@ -264,7 +264,7 @@ final class HooksAndZonesSystemIT {
         var took = Duration.between(start, Instant.now());
         clients.forEach(ServiceClients::close);
         failed.boot();
-        await("the old primary as a standby", lab::isWell);
+        await("the old primary as a standby", lab::isHealthy);
         awaitSettledSet();
         return took;
     }
@@ -278,8 +278,8 @@ final class HooksAndZonesSystemIT {
     private void awaitSynchronous(int primary, String standbys) throws InterruptedException {
         var query =
                 "select string_agg(split_part(application_name, '@', 1), ',' order by application_name) from pg_stat_replication where sync_state = 'quorum'";
-        await("the synchronous standbys " + standbys, () -> lab.isWell() && answers(primary, query, standbys));
-        time.rest(Duration.ofSeconds(2));
+        await("the synchronous standbys " + standbys, () -> lab.isHealthy() && answers(primary, query, standbys));
+        time.sleep(Duration.ofSeconds(2));
     }
 
     private void awaitCalls(int seq, String... expected) throws InterruptedException {

@@ -354,7 +354,7 @@ final class InstallationIT {
                         instance.path("host").asText());
     }
 
-    /** PostgreSQL beside them goes on, and nobody fails over. SidecarKeeperIT skips the minute after which they are replaced. */
+    /** PostgreSQL beside them goes on, and nobody fails over. SidecarSupervisorIT skips the minute after which they are replaced. */
     @Test
     @Order(9)
     void programsBesidePostgresThatHangAreNamedAndMayRecover() throws Exception {

@@ -2,13 +2,13 @@ package io.matriarch.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.internal.SyncLayout;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -30,8 +30,8 @@ final class LaggingStandbysSystemIT {
     @Test
     void standbysHoldNoCommitForLongAndNoneIsLost() throws Exception {
         var defaults = ClusterSettings.defaults();
-        var settings = SyncLayout.withoutRpo(defaults.rto()).declaredIn(defaults.withBounds(defaults.rto(), 0));
-        try (var lab = Lab.build(new Net("mxlg", "10.97.72"), settings, 3, Time.real(), _ -> {})) {
+        var settings = SyncLayout.withoutRpo(defaults.rto()).declaredIn(defaults.withRtoAndRpo(defaults.rto(), 0));
+        try (var lab = Lab.build(new LabNetwork("mxlg", "10.97.72"), settings, 3, RealTime.real(), _ -> {})) {
             try {
                 new Run(lab, lab.hosts().getFirst(), lab.hosts().subList(1, 3)).all();
             } catch (AssertionError | Exception failure) {
@@ -59,7 +59,7 @@ final class LaggingStandbysSystemIT {
                 await(
                         "the smaller set",
                         () -> !names().contains(standbys.getFirst().instance().value()));
-                lab.time().rest(Duration.ofSeconds(3));
+                lab.time().sleep(Duration.ofSeconds(3));
                 powerOff(primary);
                 var lost = ledger.now();
                 await(

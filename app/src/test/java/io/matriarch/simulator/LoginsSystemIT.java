@@ -3,7 +3,7 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,7 +22,7 @@ final class LoginsSystemIT {
     @Test
     void areReportedWithTheirCauseAndEnded() throws Exception {
         var defaults = ClusterSettings.defaults();
-        try (var ops = new OperatedLab(new Net("mxlg", "10.97.81"), defaults.withBounds(defaults.rto(), 0))) {
+        try (var ops = new OperatedLab(new LabNetwork("mxlg", "10.97.81"), defaults.withRtoAndRpo(defaults.rto(), 0))) {
             reportsAServiceAndAUser(ops);
             replacesAFrozenPostmaster(ops);
             namesAKilledBackend(ops);

@@ -3,12 +3,12 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class LostJournalSystemIT {
 
-    private static final Net NET = new Net("mxlj", "10.97.14");
-    private static final Workplace FILES = new Workplace(
+    private static final LabNetwork NET = new LabNetwork("mxlj", "10.97.14");
+    private static final WorkDirectory FILES = new WorkDirectory(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
     private static final Path JOURNAL = FILES.orchestrator().resolve("journal.mv.db");
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -43,7 +43,7 @@ final class LostJournalSystemIT {
     /** Longer than it takes a node supervisor to repeat its assignment. */
     private static final Duration BEFORE_APPLY = Duration.ofSeconds(17);
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
 
     /** What an adoption must not change. */
     private record Facts(
@@ -53,7 +53,7 @@ final class LostJournalSystemIT {
     @ValueSource(longs = {0, 1 << 20})
     void adoptsTheClusterAsItIs(long rpoBytes, @TempDir Path directory) throws Exception {
         var defaults = ClusterSettings.defaults();
-        try (var lab = Lab.build(NET, defaults.withBounds(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
+        try (var lab = Lab.build(NET, defaults.withRtoAndRpo(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
             createTable(lab);
             var backup = directory.resolve("backup");
             matriarch(lab, "journal", "backup", backup.toString());
@@ -61,7 +61,7 @@ final class LostJournalSystemIT {
 
             var facts = facts(lab);
             restartWith(lab, backup);
-            await(lab, "adoption without apply", () -> eventTypes(lab).contains("cluster-adopted") && lab.isWell());
+            await(lab, "adoption without apply", () -> eventTypes(lab).contains("cluster-adopted") && lab.isHealthy());
             assertThat(facts(lab)).isEqualTo(facts);
 
             changeInventory(lab);
@@ -71,7 +71,7 @@ final class LostJournalSystemIT {
                 var configurations = configurations(lab);
                 restartWith(lab, backup);
                 await(lab, "the finding", () -> eventTypes(lab).contains("journal-outdated"));
-                time.rest(BEFORE_APPLY);
+                time.sleep(BEFORE_APPLY);
                 assertThat(matriarch(lab, "list")).contains("unmanaged", "matriarch apply");
                 assertThat(configurations(lab)).isEqualTo(configurations);
                 assertThat(facts(lab)).isEqualTo(facts);
@@ -87,7 +87,7 @@ final class LostJournalSystemIT {
             switchOverAndFailOver(lab);
             lab.orchestrator().kill();
             lab.orchestrator().start();
-            await(lab, "a restart that needs no adoption", lab::isWell);
+            await(lab, "a restart that needs no adoption", lab::isHealthy);
             assertThat(facts(lab).passwords()).isEqualTo(facts.passwords());
             assertThat(eventTypes(lab)).containsOnlyOnce("journal-outdated", "cluster-adopted");
             matriarch(lab, "replay", lab.cluster().value(), "--verify");
@@ -98,7 +98,7 @@ final class LostJournalSystemIT {
     @CsvSource({"0, true", "1048576, false"})
     void adoptsAClusterOfTheFirstRelease(long rpoBytes, boolean primaryIsLost) throws Exception {
         var defaults = ClusterSettings.defaults();
-        try (var lab = Lab.build(releasedJar(), NET, defaults.withBounds(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
+        try (var lab = Lab.build(releasedJar(), NET, defaults.withRtoAndRpo(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
             createTable(lab);
             switchOver(lab);
             var primary = primary(lab);
@@ -115,7 +115,7 @@ final class LostJournalSystemIT {
             matriarch(lab, "apply", FILES.inventory().toString(), "--no-wait");
             await(lab, "a failover", () -> eventTypes(lab).contains("failover-completed"));
             primary.boot();
-            await(lab, "the old primary rejoins", lab::isWell);
+            await(lab, "the old primary rejoins", lab::isHealthy);
             assertThat(facts(lab).passwords()).isEqualTo(facts.passwords());
             assertThat(primary(lab)).isNotEqualTo(primary);
             System.out.println(matriarch(lab, "events", lab.cluster().value()));
@@ -138,7 +138,7 @@ final class LostJournalSystemIT {
 
             matriarch(lab, "apply", inventory, "--timeout", "2m");
 
-            await(lab, "a healthy cluster", lab::isWell);
+            await(lab, "a healthy cluster", lab::isHealthy);
             assertThat(primary(lab)).isEqualTo(latest);
             assertThat(lab.hosts()).allMatch(LostJournalSystemIT::hasOrders);
             assertThat(eventTypes(lab)).containsOnlyOnce("bootstrap-started");
@@ -172,7 +172,7 @@ final class LostJournalSystemIT {
                     "the kept commit",
                     () -> latest.ask("select count(*) from later").equals(Optional.of("1")));
             matriarch(lab, "failover", cluster, "--force", "--candidate", latest.toString());
-            await(lab, "a healthy cluster", () -> lab.isWell() && primary(lab).equals(latest));
+            await(lab, "a healthy cluster", () -> lab.isHealthy() && primary(lab).equals(latest));
             assertThat(lab.hosts())
                     .allMatch(host -> host.ask("select count(*) from later").equals(Optional.of("1")));
             System.out.println(matriarch(lab, "events", cluster));
@@ -194,7 +194,7 @@ final class LostJournalSystemIT {
 
     private void assertAdoptedByApply(Lab lab, Facts before) throws Exception {
         System.out.println(matriarch(lab, "apply", FILES.inventory().toString(), "--timeout", "2m"));
-        await(lab, "all agents are managed", lab::isWell);
+        await(lab, "all agents are managed", lab::isHealthy);
         System.out.println(matriarch(lab, "events", lab.cluster().value()));
 
         assertThat(facts(lab)).isEqualTo(before);
@@ -228,13 +228,13 @@ final class LostJournalSystemIT {
     }
 
     private void switchOver(Lab lab) throws InterruptedException {
-        await(lab, "a healthy cluster", lab::isWell);
+        await(lab, "a healthy cluster", lab::isHealthy);
         var before = lab.api().cluster().leader();
         lab.api().switchover();
         await(
                 lab,
                 "a switchover",
-                () -> lab.isWell() && !lab.api().cluster().leader().equals(before));
+                () -> lab.isHealthy() && !lab.api().cluster().leader().equals(before));
         awaitSynchronousStandbys(lab);
     }
 
@@ -245,7 +245,7 @@ final class LostJournalSystemIT {
         failed.crash();
         await(lab, "a failover", () -> !lab.api().cluster().leader().equals(Optional.of(failed.toString())));
         failed.boot();
-        await(lab, "the old primary rejoins", lab::isWell);
+        await(lab, "the old primary rejoins", lab::isHealthy);
         awaitSynchronousStandbys(lab);
         if (primary(lab).equals(lab.hosts().getFirst())) {
             switchOver(lab);

@@ -52,7 +52,7 @@ final class MajorUpgradeSystemIT {
     void awaitHealth() throws Exception {
         if (unfinished) {
             var logs = cluster.lab.keepLogs();
-            assertThat(cluster.lab.isWell())
+            assertThat(cluster.lab.isHealthy())
                     .as("an earlier case has failed; the logs are in %s", logs)
                     .isTrue();
         }

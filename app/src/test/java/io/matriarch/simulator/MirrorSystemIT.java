@@ -208,7 +208,7 @@ final class MirrorSystemIT {
         for (var waits = 0;
                 run.exitCode() != 0 && run.output().matches("(?s).*(busy with|in progress).*") && waits < 30;
                 waits++) {
-            cluster.lab.time().rest(Duration.ofSeconds(1));
+            cluster.lab.time().sleep(Duration.ofSeconds(1));
             run = cluster.matriarch(command);
         }
         assertThat(run.exitCode()).as(run.output()).isZero();

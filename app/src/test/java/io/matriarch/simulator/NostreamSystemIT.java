@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class NostreamSystemIT {
     @Test
     void followsThroughTheArchiveUntilTheTagIsRemoved() throws Exception {
         try (var ops = new OperatedLab(
-                new Net("mxns", "10.97.83"), ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), 0))) {
+                new LabNetwork("mxns", "10.97.83"), ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0))) {
             var repository = Files.createDirectory(OperatedLab.FILES.root().resolve("repository"));
             Files.setPosixFilePermissions(repository, PosixFilePermissions.fromString("rwxrwxrwx"));
             ops.redeclare(

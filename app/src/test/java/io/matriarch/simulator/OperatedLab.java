@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** A lab of three hosts with a table to write to, and the command lines of its operator. Needs root. */
 final class OperatedLab implements AutoCloseable {
 
-    static final Workplace FILES = new Workplace(
+    static final WorkDirectory FILES = new WorkDirectory(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
 
     final Lab lab;
@@ -32,12 +32,12 @@ final class OperatedLab implements AutoCloseable {
     /** What a program has printed. */
     record Ran(int exitCode, String out, String err) {}
 
-    OperatedLab(Net net) throws Exception {
+    OperatedLab(LabNetwork net) throws Exception {
         this(net, ClusterSettings.defaults());
     }
 
-    OperatedLab(Net net, ClusterSettings settings) throws Exception {
-        lab = Lab.build(net, settings, 3, Time.real(), _ -> {});
+    OperatedLab(LabNetwork net, ClusterSettings settings) throws Exception {
+        lab = Lab.build(net, settings, 3, RealTime.real(), _ -> {});
         cluster = lab.cluster().value();
         await("the table", () -> {
             try {
@@ -111,7 +111,7 @@ final class OperatedLab implements AutoCloseable {
     }
 
     void awaitHealth() throws InterruptedException {
-        await("a healthy cluster", lab::isWell);
+        await("a healthy cluster", lab::isHealthy);
     }
 
     void await(String what, BooleanSupplier condition) throws InterruptedException {

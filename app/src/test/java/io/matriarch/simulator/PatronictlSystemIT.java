@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.installation.Programs;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +38,7 @@ final class PatronictlSystemIT {
 
     @BeforeAll
     void build() throws Exception {
-        ops = new OperatedLab(new Net("mxpc", "10.97.52"));
+        ops = new OperatedLab(new LabNetwork("mxpc", "10.97.52"));
         cluster = ops.cluster;
     }
 

@@ -3,7 +3,7 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -21,7 +21,7 @@ final class PigstyDefaultsSystemIT {
 
     @Test
     void aClusterTakesTheDefaultsByAPlanAndANewOneTakesAllKeys() throws Exception {
-        try (var ops = new OperatedLab(new Net("mxpd", "10.97.73"))) {
+        try (var ops = new OperatedLab(new LabNetwork("mxpd", "10.97.73"))) {
             saysWhatIsSlow(ops);
             changesToPigstys(ops);
             failsOverAndRejoins(ops);

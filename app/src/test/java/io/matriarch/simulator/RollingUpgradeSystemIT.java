@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.installation.Programs;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -50,7 +50,7 @@ final class RollingUpgradeSystemIT {
         assumeTrue(
                 HAS_17 || Files.exists(Path.of("/usr/lib/postgresql/15/bin/initdb")),
                 "needs PostgreSQL 15 or 17 from the distribution");
-        ops = new OperatedLab(new Net("mxru", "10.97.51"));
+        ops = new OperatedLab(new LabNetwork("mxru", "10.97.51"));
         cluster = ops.cluster;
         prefix = OperatedLab.FILES.root().resolve("postgresql");
         install(OLDER);
@@ -232,7 +232,7 @@ final class RollingUpgradeSystemIT {
     private void awaitInstalled(String version) throws InterruptedException {
         ops.await(
                 "version " + version,
-                () -> ops.lab.isWell()
+                () -> ops.lab.isHealthy()
                         && ops.lab.api().cluster().rows().stream()
                                 .allMatch(row -> row.installedVersion().equals(Optional.of(version))));
     }

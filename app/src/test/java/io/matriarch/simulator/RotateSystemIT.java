@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.json.ProtocolJson;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.PasswordChange;
@@ -13,7 +13,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,19 +41,19 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // made before all tests
 final class RotateSystemIT {
 
-    private static final Net NET = new Net("mxro", "10.97.36");
-    private static final Workplace FILES = new Workplace(
+    private static final LabNetwork NET = new LabNetwork("mxro", "10.97.36");
+    private static final WorkDirectory FILES = new WorkDirectory(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String END_WAL_SENDERS = "select count(pg_terminate_backend(pid)) from pg_stat_replication";
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
     private Lab lab;
 
     @BeforeAll
     void build() throws Exception {
         var defaults = ClusterSettings.defaults();
-        lab = Lab.build(NET, defaults.withBounds(defaults.rto(), 0), 3, time, _ -> {});
+        lab = Lab.build(NET, defaults.withRtoAndRpo(defaults.rto(), 0), 3, time, _ -> {});
         await("the database", () -> answers(primary(), "select 1 from pg_database where datname = 'live'", "1"));
         try (var connection = ServiceClients.connect(lab.url(primary()), lab.login());
                 var statement = connection.createStatement()) {
@@ -65,7 +65,7 @@ final class RotateSystemIT {
     void awaitHealth() throws InterruptedException {
         await(
                 "two synchronous standbys",
-                () -> lab.isWell()
+                () -> lab.isHealthy()
                         && answers(
                                 primary(),
                                 "select count(*) from pg_stat_replication where sync_state = 'quorum'",

@@ -3,12 +3,12 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.ServiceClients.Failure;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ServicesIT {
 
-    private static final Net NET = new Net("mxsv", "10.97.8");
+    private static final LabNetwork NET = new LabNetwork("mxsv", "10.97.8");
     private static final String VIRTUAL_ADDRESS = "10.97.8.9";
     private static final int NODES = 3;
     private static final int CLIENTS = 6;
@@ -77,7 +77,7 @@ final class ServicesIT {
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid());
     private static final Pattern AGENT = Pattern.compile("\"(\\S+)\" # agent");
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
     private final HttpClient http = HttpClient.newBuilder()
             .connectTimeout(Duration.ofMillis(KNOCK_MILLIS))
             .build();
@@ -147,7 +147,7 @@ final class ServicesIT {
 
     @AfterEach
     void isWhole() throws InterruptedException {
-        await(lab::isWell);
+        await(lab::isHealthy);
     }
 
     @Test
@@ -195,7 +195,7 @@ final class ServicesIT {
             await(() -> writers.areServedSince(Instant.EPOCH, Set.of(next.toString())));
             var since = Instant.now();
             await(() -> slow.areServedSince(since, othersThan(next)));
-            await(lab::isWell);
+            await(lab::isHealthy);
             assertThat(writers.failures()).isEmpty();
             assertThat(readers.failures()).isEmpty();
             assertThat(slow.failures()).extracting(Failure::server).containsExactly(next.toString());
@@ -203,7 +203,7 @@ final class ServicesIT {
             // Some readers have stayed with the one that leads now, and it is that which stops next.
             lab.api().switchover();
             await(() -> writers.areServedSince(since, othersThan(next)));
-            await(lab::isWell);
+            await(lab::isHealthy);
             assertThat(writers.failures()).isEmpty();
             assertThat(readers.failures()).isEmpty();
         }
@@ -222,7 +222,7 @@ final class ServicesIT {
             var back = Instant.now();
             await(() -> writers.areServedSince(back, names(lab.hosts())));
             var over = Instant.now();
-            await(lab::isWell);
+            await(lab::isHealthy);
             assertThat(writers.failures())
                     .allSatisfy(failure -> assertThat(failure.at()).isBetween(killed, over));
         }
@@ -248,7 +248,7 @@ final class ServicesIT {
             var lost = Instant.now();
             lose(leader);
             var relayed = watchers.submit(() -> {
-                time.rest(STALL);
+                time.sleep(STALL);
                 try (var later = new ServiceClients(relay, ServiceClients.WRITE, CLIENTS)) {
                     return firstMoment(() -> later.areServedSince(lost, Set.of(name)));
                 }
@@ -276,7 +276,7 @@ final class ServicesIT {
             assertThat(letsIn(third, "clerk")).isFalse();
 
             giveBack(leader);
-            await(lab::isWell);
+            await(lab::isHealthy);
             assertThat(writers.failures())
                     .isNotEmpty()
                     .allSatisfy(failure -> assertThat(failure.at()).isBetween(lost, promoted.plus(AT_ONCE)));
@@ -304,9 +304,9 @@ final class ServicesIT {
                 var before = Instant.now();
                 await(() -> direct.areServedSince(before, onlyLeader) && pooled.areServedSince(before, onlyLeader));
                 stall.accept(true);
-                time.rest(STALL);
+                time.sleep(STALL);
                 stall.accept(false);
-                await(lab::isWell);
+                await(lab::isHealthy);
             }
             var after = Instant.now();
             await(() -> direct.areServedSince(after, onlyLeader) && pooled.areServedSince(after, onlyLeader));

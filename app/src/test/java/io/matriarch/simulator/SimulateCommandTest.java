@@ -10,10 +10,10 @@ import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.report.MadeUpTrials;
+import io.matriarch.simulator.report.SyntheticTrials;
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.run.ExemptionBudget;
-import io.matriarch.simulator.run.Laboratory;
+import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.trial.TrialResult;
 import io.matriarch.simulator.trial.TrialRunner;
@@ -309,8 +309,8 @@ class SimulateCommandTest {
         return code;
     }
 
-    private Laboratory laboratory() {
-        return new Laboratory(
+    private TrialEnvironment laboratory() {
+        return new TrialEnvironment(
                 () -> new MadeUp(),
                 wall,
                 () -> 0,
@@ -353,11 +353,11 @@ class SimulateCommandTest {
             }
             var invariant = broken.get(seed);
             if (invariant != null) {
-                return MadeUpTrials.violating(seed, invariant, "seen by nobody");
+                return SyntheticTrials.violating(seed, invariant, "seen by nobody");
             }
-            var result = MadeUpTrials.result(seed);
+            var result = SyntheticTrials.result(seed);
             return settings.cluster().rpoBytes() == 0
-                    ? MadeUpTrials.with(seed, List.of(), withoutALease(result.outages()), List.of())
+                    ? SyntheticTrials.with(seed, List.of(), withoutALease(result.outages()), List.of())
                     : result;
         }
 

@@ -3,7 +3,7 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.tls.Pem;
@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 /** A lab as its user sees TLS: through the command line, psql, openssl and curl. */
 record TlsLab(Lab lab) {
 
-    static final Workplace FILES = new Workplace(
+    static final WorkDirectory FILES = new WorkDirectory(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
 
     private static final Duration LIMIT = Duration.ofMinutes(3);

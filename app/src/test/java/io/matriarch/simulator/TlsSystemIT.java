@@ -3,11 +3,11 @@ package io.matriarch.simulator;
 import static io.matriarch.simulator.TlsLab.FILES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.Pem;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class TlsSystemIT {
     private static final List<Integer> SERVING = List.of(5432, 6432, LEADER_POOLER);
     private static final String SESSIONS = "pgbouncer_poolmode: session";
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
     private final Path directory;
 
     TlsSystemIT(@TempDir Path directory) {
@@ -48,7 +48,7 @@ final class TlsSystemIT {
 
     @Test
     void aQuorumClusterChangesBackAndOverWithAStandbyDown() throws Exception {
-        try (var lab = Lab.build(new Net("mxtq", "10.97.40"), settings(0), 3, time, _ -> {})) {
+        try (var lab = Lab.build(new LabNetwork("mxtq", "10.97.40"), settings(0), 3, time, _ -> {})) {
             run(lab, tls -> changeUnderWrites(tls, false, true));
         }
     }
@@ -58,11 +58,11 @@ final class TlsSystemIT {
         var released = TlsLab.run(List.of("../scripts/released-build", "a4210895"));
         assertThat(released.status()).as(released.output()).isZero();
         var jar = Path.of(released.output().lines().toList().getLast());
-        try (var lab = Lab.build(jar, new Net("mxtl", "10.97.41"), settings(1 << 20), 3, time, _ -> {})) {
+        try (var lab = Lab.build(jar, new LabNetwork("mxtl", "10.97.41"), settings(1 << 20), 3, time, _ -> {})) {
             run(lab, tls -> {
                 ColdUpgrade.stop(lab, lab.hosts());
                 lab.orchestrator().start();
-                tls.await("the upgrade", lab::isWell);
+                tls.await("the upgrade", lab::isHealthy);
                 tls.await("the new agents to report their clients", () -> !tls.lacksClients());
                 assertThat(tls.apply())
                         .as("the apply that takes the changed defaults")
@@ -123,11 +123,11 @@ final class TlsSystemIT {
                 .contains("https://%s:8008/patroni".formatted(hosts.getLast().address()))
                 .doesNotContain("http://");
         assertThat(tls.curl("http", tls.primary(), "/primary", root).output()).contains("400");
-        time.rest(Duration.ofSeconds(4));
+        time.sleep(Duration.ofSeconds(4));
         tls.awaitWrites(clients);
 
         tls.primary().freezeAgent(true);
-        time.rest(Duration.ofMillis(2_500));
+        time.sleep(Duration.ofMillis(2_500));
         tls.primary().freezeAgent(false);
         tls.awaitWrites(clients);
 
@@ -136,13 +136,13 @@ final class TlsSystemIT {
                 "checks over HTTP",
                 () -> hosts.stream().noneMatch(host -> haproxy(host).contains("check-ssl")));
         assertThat(tls.curl("http", tls.primary(), "/primary", root).status()).isZero();
-        time.rest(Duration.ofSeconds(3));
+        time.sleep(Duration.ofSeconds(3));
         tls.awaitWrites(clients);
     }
 
     @Test
     void aNewClusterRenewsItsCertificatesAndFollowsAnotherCa() throws Exception {
-        try (var lab = Lab.build(new Net("mxtr", "10.97.42"), settings(0), 3, time, _ -> {})) {
+        try (var lab = Lab.build(new LabNetwork("mxtr", "10.97.42"), settings(0), 3, time, _ -> {})) {
             run(lab, this::renewAndChangeTheCa);
         }
     }
@@ -192,7 +192,7 @@ final class TlsSystemIT {
 
     @Test
     void replicationSurvivesALostJournalAFailoverByAgentsAndANewInstance() throws Exception {
-        try (var lab = Lab.build(new Net("mxtj", "10.97.43"), settings(0), 3, time, _ -> {})) {
+        try (var lab = Lab.build(new LabNetwork("mxtj", "10.97.43"), settings(0), 3, time, _ -> {})) {
             run(lab, this::loseTheJournalAndFailOver);
         }
     }
@@ -206,7 +206,7 @@ final class TlsSystemIT {
             Files.delete(FILES.orchestrator().resolve("journal.mv.db"));
             lab.orchestrator().start();
             tls.apply();
-            tls.await("the adoption", lab::isWell);
+            tls.await("the adoption", lab::isHealthy);
             tls.awaitWrites(pooled);
         }
         tls.assertVerifiedThroughEveryPort(lab.hosts(), lost);
@@ -227,7 +227,7 @@ final class TlsSystemIT {
         tls.assertVerifiedThroughEveryPort(lab.hosts(), lost);
 
         lab.orchestrator().start();
-        tls.await("the orchestrator", lab::isWell);
+        tls.await("the orchestrator", lab::isHealthy);
         tls.matriarch("remove", "pg-live", failed.toString(), "--delete-data", "--yes");
         var present = export(tls);
         tls.assertVerifiedThroughEveryPort(others, present);
@@ -265,9 +265,9 @@ final class TlsSystemIT {
     }
 
     private static void crash(TlsLab tls, LabHost host) throws InterruptedException {
-        tls.await("a healthy cluster", tls.lab()::isWell);
+        tls.await("a healthy cluster", tls.lab()::isHealthy);
         host.crash();
-        tls.await("the loss of " + host, () -> !tls.lab().isWell());
+        tls.await("the loss of " + host, () -> !tls.lab().isHealthy());
     }
 
     private static List<X509Certificate> served(TlsLab tls) {
@@ -295,6 +295,6 @@ final class TlsSystemIT {
 
     private static ClusterSettings settings(long rpoBytes) {
         var defaults = ClusterSettings.defaults();
-        return defaults.withBounds(defaults.rto(), rpoBytes);
+        return defaults.withRtoAndRpo(defaults.rto(), rpoBytes);
     }
 }

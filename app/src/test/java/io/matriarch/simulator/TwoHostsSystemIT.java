@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.failover.Timings;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ final class TwoHostsSystemIT {
     void writesSurviveTheLossOfEitherHostAndNoneIsLost() throws Exception {
         var defaults = ClusterSettings.defaults();
         try (var lab = Lab.build(
-                new Net("mxtw", "10.97.71"), defaults.withBounds(defaults.rto(), 0), 2, Time.real(), _ -> {})) {
+                new LabNetwork("mxtw", "10.97.71"), defaults.withRtoAndRpo(defaults.rto(), 0), 2, RealTime.real(), _ -> {})) {
             try {
                 prepare(lab);
                 try (var ledger = new WriteLedger(lab)) {
@@ -84,7 +84,7 @@ final class TwoHostsSystemIT {
                             && lab.api().events(1).events().stream()
                                     .anyMatch(
                                             event -> event.get("type").asText().equals("failover-refused")));
-            lab.time().rest(Timings.of(lab.settings()).lease().ttl());
+            lab.time().sleep(Timings.of(lab.settings()).lease().ttl());
             assertThat(second.ask("select pg_is_in_recovery()"))
                     .as("the standby that lacks commits")
                     .contains("t");
@@ -112,7 +112,7 @@ final class TwoHostsSystemIT {
             try (var session = ServiceClients.connect(lab.url(primary), lab.login());
                     var statement = session.createStatement()) {
                 primary.cut(true);
-                lab.time().rest(Duration.ofMillis(2_600));
+                lab.time().sleep(Duration.ofMillis(2_600));
                 primary.cut(false);
                 awaitSynchronous(primary);
                 assertThat(statement.execute("select 1")).isTrue();

@@ -1,6 +1,6 @@
 package io.matriarch.simulator;
 
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.WorkDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,6 +108,6 @@ public final class UpgradeBinaries implements AutoCloseable {
 
     @Override
     public void close() {
-        new Workplace(root).delete();
+        new WorkDirectory(root).delete();
     }
 }

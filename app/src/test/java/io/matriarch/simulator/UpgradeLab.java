@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.installation.Account;
 import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,15 +30,15 @@ import java.util.stream.Stream;
 /** A cluster on hosts with several major versions, and what the tests of a major upgrade ask of it. */
 final class UpgradeLab implements AutoCloseable {
 
-    private static final Net NET = new Net("mxmu", "10.97.38");
-    private static final Workplace FILES = new Workplace(
+    private static final LabNetwork NET = new LabNetwork("mxmu", "10.97.38");
+    private static final WorkDirectory FILES = new WorkDirectory(
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid()));
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** About 1 MB with its index. */
     private static final int ROWS_PER_MB = 1_750;
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
     final UpgradeBinaries binaries;
     final Lab lab;
 
@@ -57,7 +57,7 @@ final class UpgradeLab implements AutoCloseable {
                 OrchestratorProcess.ownJar(),
                 "matriarch.postgres.bin-directory = \"%s\"\n".formatted(binaries.bin(major)),
                 NET,
-                defaults.withBounds(defaults.rto(), 0),
+                defaults.withRtoAndRpo(defaults.rto(), 0),
                 instances,
                 time,
                 _ -> {});
@@ -162,7 +162,7 @@ final class UpgradeLab implements AutoCloseable {
     }
 
     void awaitHealth() throws InterruptedException {
-        await("a healthy cluster", lab::isWell);
+        await("a healthy cluster", lab::isHealthy);
     }
 
     private void awaitReplay() throws InterruptedException {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.NodeProcesses;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class UpgradeSystemIT {
 
-    private static final Net NET = new Net("mxup", "10.97.9");
+    private static final LabNetwork NET = new LabNetwork("mxup", "10.97.9");
     private static final Path NODES =
             Path.of("/tmp/matriarch-live-" + ProcessHandle.current().pid(), "nodes");
     private static final Duration LIMIT = Duration.ofMinutes(4);
@@ -40,7 +40,7 @@ final class UpgradeSystemIT {
 
     private static final String JOURNAL_COPY = "glob:**/journal.mv.db.before-*";
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
 
     @ParameterizedTest(name = "from {0}, pg_rpo {1}")
     @CsvSource({"3ca1d16b, 0", "3ca1d16b, 1048576"})
@@ -129,7 +129,7 @@ final class UpgradeSystemIT {
         assertThat(time.await(LIMIT, () -> isUpgraded(absent, old)))
                 .as("the agent that returns is replaced")
                 .isTrue();
-        assertThat(time.await(LIMIT, () -> lab.isWell() && isServed(lab))).isTrue();
+        assertThat(time.await(LIMIT, () -> lab.isHealthy() && isServed(lab))).isTrue();
         assertThat(lab.hosts())
                 .allSatisfy(host -> assertThat(host.ask("select count(*) from kept")).contains("1000"));
         assertThat(lab.api().verify().holds()).isTrue();
@@ -149,7 +149,7 @@ final class UpgradeSystemIT {
                     .as("agents being replaced at the same time")
                     .isEqualTo(1);
 
-            time.rest(AFTERWARDS);
+            time.sleep(AFTERWARDS);
             awaitWrites(primary, direct, pooled);
             assertThat(direct.failures()).isEmpty();
             assertThat(pooled.failures()).isEmpty();
@@ -198,7 +198,7 @@ final class UpgradeSystemIT {
             return lab.hosts().stream().allMatch(host -> isUpgraded(host, old));
         });
         assertThat(done).as("all agents replaced").isTrue();
-        assertThat(time.await(LIMIT, lab::isWell)).isTrue();
+        assertThat(time.await(LIMIT, lab::isHealthy)).isTrue();
         return most.get();
     }
 
@@ -221,7 +221,7 @@ final class UpgradeSystemIT {
     /** The command lines of the agents of that host. A child that an agent has just forked has the same one. */
     private static List<String> agents(LabHost host) {
         return NodeProcesses.in(NODES.resolve(host.instance().value())).stream()
-                .filter(process -> NodeProcesses.isAgent(process) && !NodeProcesses.isDeadman(process))
+                .filter(process -> NodeProcesses.isAgent(process) && !NodeProcesses.isWatchdog(process))
                 .flatMap(process -> process.info().commandLine().stream())
                 .filter(line -> line.contains("/bin/java "))
                 .distinct()
@@ -230,7 +230,7 @@ final class UpgradeSystemIT {
 
     private static List<Long> watchdogs(LabHost host) {
         return NodeProcesses.in(NODES.resolve(host.instance().value())).stream()
-                .filter(NodeProcesses::isDeadman)
+                .filter(NodeProcesses::isWatchdog)
                 .map(ProcessHandle::pid)
                 .toList();
     }
@@ -265,7 +265,7 @@ final class UpgradeSystemIT {
 
     private static ClusterSettings settings(long rpoBytes) {
         var defaults = ClusterSettings.defaults();
-        return defaults.withBounds(defaults.rto(), rpoBytes);
+        return defaults.withRtoAndRpo(defaults.rto(), rpoBytes);
     }
 
     private static Path releasedJar(String release) throws IOException, InterruptedException {

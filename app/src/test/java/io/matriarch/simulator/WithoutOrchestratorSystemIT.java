@@ -3,11 +3,11 @@ package io.matriarch.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -55,22 +55,22 @@ final class WithoutOrchestratorSystemIT {
     /** Longer than the agents keep the decider key after their last decision, so that most faults find it free. */
     private static final Duration REST = Duration.ofSeconds(12);
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
 
     @Test
     void quorumModeFailsOverAgainAndAgainAndLosesNothing() throws Exception {
-        run(new Net("mxnq", "10.97.34"), 0);
+        run(new LabNetwork("mxnq", "10.97.34"), 0);
     }
 
     @Test
     void asyncModeFailsOverAgainAndAgainWithinPgRpo() throws Exception {
-        run(new Net("mxna", "10.97.35"), 1 << 20);
+        run(new LabNetwork("mxna", "10.97.35"), 1 << 20);
     }
 
-    private void run(Net net, long rpoBytes) throws Exception {
+    private void run(LabNetwork net, long rpoBytes) throws Exception {
         var defaults = ClusterSettings.defaults();
         try (var _ = new AddressSudoRules(net, NODES);
-                var lab = Lab.build(net, defaults.withBounds(defaults.rto(), rpoBytes), NODES, time, _ -> {})) {
+                var lab = Lab.build(net, defaults.withRtoAndRpo(defaults.rto(), rpoBytes), NODES, time, _ -> {})) {
             try {
                 new Run(lab).all();
             } catch (AssertionError | Exception failure) {
@@ -97,7 +97,7 @@ final class WithoutOrchestratorSystemIT {
             try (var ledger = new WriteLedger(lab)) {
                 awaitWhole();
                 for (var number = 0; number < FAULTS; number++) {
-                    time.rest(number % 2 == 0 ? REST : Duration.ofSeconds(2));
+                    time.sleep(number % 2 == 0 ? REST : Duration.ofSeconds(2));
                     if (number == 0) {
                         lab.orchestrator().kill();
                     }
@@ -216,7 +216,7 @@ final class WithoutOrchestratorSystemIT {
             lab.orchestrator().start();
             await(
                     "the orchestrator to take the cluster back",
-                    () -> lab.isWell() && decider().equals("orchestrator"));
+                    () -> lab.isHealthy() && decider().equals("orchestrator"));
             var promotions = events("failover-started").stream()
                     .map(event -> event.get("epoch").asLong())
                     .toList();
@@ -233,7 +233,7 @@ final class WithoutOrchestratorSystemIT {
             var imported = events("agent-decisions-imported").size();
             lab.orchestrator().kill();
             lab.orchestrator().start();
-            await("the orchestrator to run again", lab::isWell);
+            await("the orchestrator to run again", lab::isHealthy);
             assertThat(events("agent-decisions-imported")).hasSize(imported);
             assertThat(ledger.all().getLast().timeline())
                     .as("no change of primary")

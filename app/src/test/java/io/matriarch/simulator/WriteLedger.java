@@ -38,7 +38,7 @@ final class WriteLedger implements AutoCloseable {
         try {
             while (!closed) {
                 writeUntilItFails(host);
-                lab.time().rest(RETRY);
+                lab.time().sleep(RETRY);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -51,7 +51,7 @@ final class WriteLedger implements AutoCloseable {
             while (!closed
                     && ServiceClients.ask(connection, "select pg_is_in_recovery()")
                             .equals("t")) {
-                lab.time().rest(RETRY);
+                lab.time().sleep(RETRY);
             }
             while (!closed) {
                 var id = ids.incrementAndGet();
@@ -61,7 +61,7 @@ final class WriteLedger implements AutoCloseable {
                                 .formatted(id);
                 var timeline = Integer.parseInt(ServiceClients.ask(connection, insert), 16);
                 acknowledged.add(new Write(id, host.toString(), timeline, sentAt, now()));
-                lab.time().rest(PACE);
+                lab.time().sleep(PACE);
             }
         } catch (SQLException notAcknowledged) {
             // Committed or not: the ledger promises nothing about it.

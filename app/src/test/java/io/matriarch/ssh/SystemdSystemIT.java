@@ -2,7 +2,7 @@ package io.matriarch.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Api;
+import io.matriarch.installation.OrchestratorApi;
 import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.runtime.FreePort;
@@ -45,7 +45,7 @@ final class SystemdSystemIT {
     private Path directory;
     private TestHosts hosts;
     private Process orchestrator;
-    private Api api;
+    private OrchestratorApi api;
 
     @BeforeAll
     void build(@TempDir Path temporary) throws Exception {
@@ -82,7 +82,7 @@ final class SystemdSystemIT {
                 }
                 """.formatted(
                         http, freePort(), etcd, hosts.adminKey(), hosts.knownHosts()));
-        api = new Api(URI.create("http://127.0.0.1:" + http), CLUSTER, "");
+        api = new OrchestratorApi(URI.create("http://127.0.0.1:" + http), CLUSTER, "");
         startOrchestrator();
         api.apply("inventory.yml", """
                 all:

@@ -1,15 +1,15 @@
 package io.matriarch.testing;
 
 import io.matriarch.installation.Programs;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** One more network namespace on the switch of a lab, which removes it and its processes when it is closed. */
-public record LabMachine(Net net, String name, String address) {
+public record LabMachine(LabNetwork net, String name, String address) {
 
     /** @param number the last part of its address */
-    public static LabMachine add(Net net, String name, int number) {
+    public static LabMachine add(LabNetwork net, String name, int number) {
         var machine = new LabMachine(net, name, net.range() + "." + number);
         var namespace = machine.namespace();
         ip("netns", "add", namespace);

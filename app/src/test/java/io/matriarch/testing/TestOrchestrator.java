@@ -1,6 +1,6 @@
 package io.matriarch.testing;
 
-import io.matriarch.installation.Api;
+import io.matriarch.installation.OrchestratorApi;
 import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
@@ -22,13 +22,13 @@ public final class TestOrchestrator {
 
     private final LabMachine machine;
     private final Path directory;
-    private final Api api;
+    private final OrchestratorApi api;
     private @Nullable Process process;
 
     public TestOrchestrator(LabMachine machine, Path directory, ClusterName cluster) throws IOException {
         this.machine = machine;
         this.directory = Files.createDirectories(directory);
-        this.api = new Api(URI.create("http://%s:7400".formatted(machine.address())), cluster, TOKEN);
+        this.api = new OrchestratorApi(URI.create("http://%s:7400".formatted(machine.address())), cluster, TOKEN);
     }
 
     /** @param common HOCON for all orchestrators; the addresses and directories of this one are added */
@@ -88,7 +88,7 @@ public final class TestOrchestrator {
         return machine;
     }
 
-    public Api api() {
+    public OrchestratorApi api() {
         return api;
     }
 

@@ -1,7 +1,7 @@
 package io.matriarch.testing;
 
 import io.matriarch.installation.Programs;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ public final class UnmanagedJournal implements JournalServers {
     private final Path directory;
     private final Path programs;
 
-    private UnmanagedJournal(Net net, Path directory) throws IOException {
+    private UnmanagedJournal(LabNetwork net, Path directory) throws IOException {
         this.primary = LabMachine.add(net, "j1", 31);
         this.standby = LabMachine.add(net, "j2", 32);
         this.directory = Files.createDirectories(directory);
@@ -30,7 +30,7 @@ public final class UnmanagedJournal implements JournalServers {
     }
 
     /** @param directory has to be reachable for the OS user {@code postgres} */
-    public static UnmanagedJournal start(Net net, Path directory, String... databases) throws IOException {
+    public static UnmanagedJournal start(LabNetwork net, Path directory, String... databases) throws IOException {
         var journal = new UnmanagedJournal(net, directory);
         journal.build(databases);
         return journal;

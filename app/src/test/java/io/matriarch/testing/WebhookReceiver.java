@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +33,7 @@ public final class WebhookReceiver implements AutoCloseable {
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile boolean hanging;
 
-    public WebhookReceiver(Net net) throws IOException {
+    public WebhookReceiver(LabNetwork net) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(net.addressOfClients()), 0), 0);
         server.createContext("/", this::receive);
         server.setExecutor(threads);

@@ -1,6 +1,6 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.CascadingReplication;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentOrders;
@@ -39,25 +39,25 @@ public final class AgentReactions {
     }
 
     /** The next step, by the policy of the orchestrator. */
-    public static Reaction react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        return mayDecideOn(state) && !isOutdated(state, seen) && !awaitsDemotedPrimary(state, seen, now)
-                ? ClusterReactions.failoverAndRejoin(state, seen, now, ids)
+    public static Reaction react(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+        return mayDecideOn(state) && !isOutdated(state, observations) && !awaitsDemotedPrimary(state, observations, now)
+                ? ClusterReactions.failoverAndRejoin(state, observations, now, ids)
                 : Reaction.none();
     }
 
     /** Every epoch is in etcd before a member receives it, unless etcd was restored from a snapshot. */
-    private static boolean isOutdated(ClusterState state, Observations seen) {
-        return seen.nodes().values().stream()
+    private static boolean isOutdated(ClusterState state, Observations observations) {
+        return observations.nodes().values().stream()
                 .flatMap(node -> node.report().stream())
                 .anyMatch(report -> state.epoch().isBefore(report.accepted()));
     }
 
     /** A new decider sees that the primary has released the leader key before that primary has had time to report. */
-    private static boolean awaitsDemotedPrimary(ClusterState state, Observations seen, Instant now) {
+    private static boolean awaitsDemotedPrimary(ClusterState state, Observations observations, Instant now) {
         return state.change().orElse(null) instanceof LeadershipChange.Switchover switchover
-                && seen.node(switchover.from()).report().isEmpty()
+                && observations.node(switchover.from()).report().isEmpty()
                 && now.isBefore(
-                        seen.startedAt().plus(Timings.of(state.settings()).silence()));
+                        observations.startedAt().plus(Timings.of(state.settings()).silence()));
     }
 
     /**
@@ -68,8 +68,8 @@ public final class AgentReactions {
     }
 
     /** {@code seen} after a report that arrived through etcd. */
-    public static Observations reported(ClusterState state, Observations seen, AgentReport report, Instant now) {
-        return Reports.add(state, seen, report.instance(), report, now);
+    public static Observations reported(ClusterState state, Observations observations, AgentReport report, Instant now) {
+        return ReportIntake.add(state, observations, report.instance(), report, now);
     }
 
     /**
@@ -79,18 +79,18 @@ public final class AgentReactions {
      * @param requestReports whether the policy waits for fresh reports
      */
     public static AgentOrders orders(
-            ClusterState state, Observations seen, AgentOrders before, boolean requestReports, Instant now) {
+            ClusterState state, Observations observations, AgentOrders before, boolean requestReports, Instant now) {
         var assignments = new TreeMap<>(before.assignments());
         var tasks = new TreeMap<InstanceId, ToAgent.Perform>();
-        if (ChangeProgress.mayBeTold(state, seen, now)) {
+        if (ChangeProgress.maySendAssignments(state, observations, now)) {
             for (var instance : state.instances().values()) {
                 var id = instance.id();
-                if (!ChangeProgress.isHeldBack(state, seen, id, now)) {
+                if (!ChangeProgress.isHeldBack(state, observations, id, now)) {
                     var last = Optional.ofNullable(assignments.get(id));
                     Assignments.of(state, id)
                             .ifPresent(wanted ->
-                                    assignments.put(id, Relays.asSoonAsTheyFollow(state, wanted, last, seen)));
-                    Directives.work(state, seen, instance)
+                                    assignments.put(id, CascadingReplication.directUntilUpstreamStreams(state, wanted, last, observations)));
+                    AgentTasks.work(state, observations, instance)
                             .filter(task ->
                                     task.work() == ToAgent.Work.RESTART || task.work() == ToAgent.Work.CHECKPOINT)
                             .ifPresent(task -> tasks.put(id, task));

@@ -1,7 +1,7 @@
 package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.command.Promotion;
-import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.CascadingReplication;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Quorum;
@@ -19,7 +19,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteSwitch;
@@ -57,7 +57,7 @@ public final class Assignments {
             var pair = SitePair.of(state.settings()).orElseThrow();
             return Optional.of(new Assignment.Follow(
                             state.epoch(), SitePair.LINK, pair.hosts().getFirst(), pair.port(), false, state.system())
-                    .atHandover());
+                    .inSwitchover());
         }
         if (state.isLedBy(id) && FailoverPolicy.followsAbortedPromotion(state)) {
             return Optional.empty();
@@ -68,7 +68,7 @@ public final class Assignments {
         }
         return state.change()
                 .map(change -> during(change, id))
-                .orElseGet(() -> state.leader().map(leader -> steadily(leader, id)));
+                .orElseGet(() -> state.leader().map(leader -> withoutChange(leader, id)));
     }
 
     private boolean isLeaving(InstanceId id) {
@@ -79,23 +79,23 @@ public final class Assignments {
                         .isPresent();
     }
 
-    private Assignment steadily(Leadership leader, InstanceId id) {
+    private Assignment withoutChange(Leadership leader, InstanceId id) {
         if (leader.instance().equals(id)) {
             return lead(
                             leader.epoch(),
                             false,
                             Optional.empty(),
                             new Quorum(state.standbys(), Optional.empty(), Optional.empty(), maintainsSetInPause()),
-                            ownHistory())
+                            primaryTimelines())
                     .withWaiver(DeadlineWaiver.of(state));
         }
         var plainly = follow(leader.epoch(), leader.instance(), true).withHistory(Optional.of(history(leader, id)));
-        var relayed = Relays.of(state, id)
+        var relayed = CascadingReplication.upstreamOf(state, id)
                 .or(() -> state.instance(leader.instance()).filter(_ -> state.isStandby()))
-                .map(relay -> plainly.by(relay(relay)))
+                .map(relay -> plainly.streamingFrom(relay(relay)))
                 .orElse(plainly);
-        return Relays.sourceFor(state, id)
-                .map(source -> relayed.copying(relay(source)))
+        return CascadingReplication.cloneSourceFor(state, id)
+                .map(source -> relayed.cloningFrom(relay(source)))
                 .orElse(relayed);
     }
 
@@ -108,22 +108,22 @@ public final class Assignments {
 
     private RecordedHistory history(Leadership leader, InstanceId id) {
         if (state.isStandby()) {
-            return RecordedHistory.ofStandbyCluster(givenUp());
+            return RecordedHistory.ofStandbyCluster(discardedWal());
         }
         var replaced = state.instance(id)
                 .flatMap(instance -> instance.integrityOrNone().outdatedSystem())
                 .filter(system -> !state.system().equals(Optional.of(system)));
-        return new RecordedHistory(leader.timeline(), leader.begins(), replaced, givenUp(), Optional.empty());
+        return new RecordedHistory(leader.timeline(), leader.begins(), replaced, discardedWal(), Optional.empty());
     }
 
-    private Optional<GivenUp> givenUp() {
+    private Optional<DiscardableWal> discardedWal() {
         return state.givenUp()
                 .map(known -> state.isStandby() ? known.withoutOpenRanges() : known)
-                .or(() -> state.system().map(GivenUp::nothing));
+                .or(() -> state.system().map(DiscardableWal::nothing));
     }
 
     /** A major upgrade records its primary's timeline before that is promoted, and stays in the state until it has been. */
-    private Optional<RecordedHistory> ownHistory() {
+    private Optional<RecordedHistory> primaryTimelines() {
         return state.leader()
                 .filter(leader -> leader.timeline().value() == 1
                         || leader.begins().isPresent()
@@ -174,15 +174,15 @@ public final class Assignments {
                                                 false,
                                                 CandidateReplay.required(state, f),
                                                 quorum(state.standbys(), f.revokedAt(), f.shared()),
-                                                ownHistory()
+                                                primaryTimelines()
                                                         .filter(_ -> state.isLedBy(id)
                                                                 && f.restored().isEmpty()
                                                                 && f.shared().isEmpty()))
                                         .withRestored(f.restored().map(_ -> f.operation()))
                                         .withStandbyEpoch(Promotion.replacedEpoch(state, f))
                                 : isThoughtLost(f, id)
-                                        ? follow(f.epoch(), f.to(), false).asThoughtLost()
-                                        : follow(f.epoch(), f.to(), false).having(f.shared()));
+                                        ? follow(f.epoch(), f.to(), false).forSuspectedPrimary()
+                                        : follow(f.epoch(), f.to(), false).withSharedWal(f.shared()));
             case LeadershipChange.Switchover s -> Optional.of(duringSwitchover(s, id));
         };
     }
@@ -202,9 +202,9 @@ public final class Assignments {
      */
     private Assignment duringSwitchover(LeadershipChange.Switchover change, InstanceId id) {
         if (change.isBeingPrepared()) {
-            return steadily(state.leader().orElseThrow(), id);
+            return withoutChange(state.leader().orElseThrow(), id);
         }
-        var next = follow(change.epoch(), change.to(), false).atHandover();
+        var next = follow(change.epoch(), change.to(), false).inSwitchover();
         if (id.equals(change.from())) {
             return next;
         }
@@ -213,19 +213,19 @@ public final class Assignments {
             return id.equals(change.to()) ? old.asSuccessor() : old;
         }
         var end = change.stoppedAt().get().endOfWal();
-        var all = all(end);
+        var allWalUpTo = allWalUpTo(end);
         return id.equals(change.to())
                 ? lead(
                         change.epoch(),
                         false,
                         Optional.of(end),
-                        quorum(Zones.of(state).afterSwitchover(change.from(), change.to()), Optional.empty(), all),
+                        quorum(Zones.of(state).afterSwitchover(change.from(), change.to()), Optional.empty(), allWalUpTo),
                         Optional.empty())
-                : next.having(all);
+                : next.withSharedWal(allWalUpTo);
     }
 
     /** All WAL of the old primary, which that one also has itself. */
-    private Optional<SharedWal> all(Lsn end) {
+    private Optional<SharedWal> allWalUpTo(Lsn end) {
         return state.leader().map(old -> new SharedWal(old.epoch(), old.timeline(), end).with(List.of(old.instance())));
     }
 
@@ -250,7 +250,7 @@ public final class Assignments {
                         Optional.empty(),
                         state.upstream(),
                         leastTimeline())
-                .withHistory(state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(givenUp())) : history)
+                .withHistory(state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(discardedWal())) : history)
                 .withSite(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
     }
 

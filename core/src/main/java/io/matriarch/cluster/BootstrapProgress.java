@@ -15,17 +15,17 @@ final class BootstrapProgress implements ChangeProgress {
     private static final Duration EXPECTED_BOOTSTRAP = Duration.ofHours(1);
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
     private final LeadershipChange.Bootstrap change;
     private final CandidateProgress candidate;
 
-    BootstrapProgress(ClusterState state, Observations seen, Instant now, LeadershipChange.Bootstrap change) {
+    BootstrapProgress(ClusterState state, Observations observations, Instant now, LeadershipChange.Bootstrap change) {
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.now = now;
         this.change = change;
-        this.candidate = new CandidateProgress(state, seen, now, change);
+        this.candidate = new CandidateProgress(state, observations, now, change);
     }
 
     /**
@@ -35,11 +35,11 @@ final class BootstrapProgress implements ChangeProgress {
     @Override
     public Reaction react() {
         // Standbys clone from it next, and need the role and the slots that it creates first.
-        var leads = candidate.leading()
+        var promoted = candidate.promotedReport()
                 .filter(report -> state.isStandby() || report.postgres().isWritable())
                 .filter(report -> report.activity().isEmpty());
-        if (leads.isPresent()) {
-            var server = leads.get().postgres();
+        if (promoted.isPresent()) {
+            var server = promoted.get().postgres();
             return server.system().isPresent() && server.timeline().isPresent()
                     ? Reaction.of(new BootstrapCompleted(
                             change.operation(),
@@ -48,16 +48,16 @@ final class BootstrapProgress implements ChangeProgress {
                             server.system().get(),
                             server.timeline().get(),
                             now,
-                            leads.get()
+                            promoted.get()
                                     .outcomeOf(AgentReport.Outcome.FIRST)
                                     .flatMap(AgentReport.Outcome::recovered)
                                     .filter(_ ->
-                                            state.settings().inside().origin().isPresent())))
+                                            state.settings().databaseSettings().origin().isPresent())))
                     : Reaction.none();
         }
-        return change.epoch().isBefore(seen.recordedEpoch())
+        return change.epoch().isBefore(observations.recordedEpoch())
                 ? Reaction.of(new BootstrapStarted(
-                        change.operation(), seen.recordedEpoch().next(), change.to(), now))
+                        change.operation(), observations.recordedEpoch().next(), change.to(), now))
                 : Reaction.none();
     }
 

@@ -24,18 +24,18 @@ import java.util.stream.Stream;
 final class CandidateProgress {
 
     /** Aborted attempts after which the old primary gets a longer promotion timeout. */
-    private static final int A_ROUND = 4;
+    private static final int ATTEMPTS_PER_ROUND = 4;
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
     private final LeadershipChange change;
     private final InstanceId candidate;
 
-    CandidateProgress(ClusterState state, Observations seen, Instant now, LeadershipChange change) {
+    CandidateProgress(ClusterState state, Observations observations, Instant now, LeadershipChange change) {
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.timings = Timings.of(state.settings());
         this.now = now;
         this.change = change;
@@ -44,23 +44,23 @@ final class CandidateProgress {
 
     /** The timeline that the candidate writes; empty until it is promoted. */
     Optional<Timeline> promotedTimeline() {
-        return leading()
+        return promotedReport()
                 .flatMap(report -> report.postgres().timeline())
-                .or(() -> hasLedUnheard() ? Optional.of(newestTimeline()) : Optional.empty());
+                .or(() -> mayBePromotedUnreported() ? Optional.of(newestTimeline()) : Optional.empty());
     }
 
     /**
      * The report by which the candidate accepts writes in the epoch of the change. A server that was promoted and has
      * not answered since counts too, because it may have accepted some.
      */
-    Optional<AgentReport> leading() {
-        var node = seen.node(candidate);
+    Optional<AgentReport> promotedReport() {
+        var node = observations.node(candidate);
         return node.report()
                 .filter(report -> node.isAttached())
                 .filter(report ->
                         report.heldEpoch().filter(change.epoch()::equals).isPresent())
                 .filter(report -> state.isStandby()
-                        ? report.holdsAsStandby()
+                        ? report.holdsKeyAsStandby()
                         : report.postgres().mayBeWritable());
     }
 
@@ -71,18 +71,18 @@ final class CandidateProgress {
      * the key once etcd is back.
      */
     Optional<String> failureOf(Instant deadline) {
-        var other = overtaking();
+        var other = otherKeyHolder();
         if (other.isPresent()) {
             return Optional.of(
                     "%s, the candidate of an aborted failover, has acquired the leader key".formatted(other.get()));
         }
-        var unreadable = CandidateReplay.failure(state, seen, change);
-        if (unreadable.isPresent() || CandidateReplay.advances(state, seen, change, now)) {
+        var unreadable = CandidateReplay.failure(state, observations, change);
+        if (unreadable.isPresent() || CandidateReplay.advances(state, observations, change, now)) {
             return unreadable;
         }
-        var node = seen.node(candidate);
-        var holds = seen.isHeldBy(candidate);
-        if (holds && (isJustReached(node) || !seen.deniesToLead(candidate, timings.silence(), now))) {
+        var node = observations.node(candidate);
+        var holds = observations.isHeldBy(candidate);
+        if (holds && (hasJustConnected(node) || !observations.reportsNoWrites(candidate, timings.silence(), now))) {
             return Optional.empty();
         }
         if (now.isBefore(deadline)) {
@@ -94,32 +94,32 @@ final class CandidateProgress {
 
     /** The time without an orchestrator does not count. */
     Instant phaseStart() {
-        return later(change.lastStepAt(), seen.startedAt());
+        return later(change.lastStepAt(), observations.startedAt());
     }
 
     Instant promotionDeadline(Instant since) {
-        var start = seen.node(candidate).isAttached() ? later(since, seen.keySince()) : since;
+        var start = observations.node(candidate).isAttached() ? later(since, observations.keySince()) : since;
         return start.plus(promotionTimeout());
     }
 
     private Duration promotionTimeout() {
-        var usual = seen.isHeldBy(candidate)
+        var usual = observations.isHeldBy(candidate)
                 ? timings.promotion().plus(timings.restart())
-                : isKeyInTheWay()
+                : mayKeyBeTaken()
                         ? timings.promotion().plus(timings.lease().ttl())
                         : timings.promotion();
-        return usual.multipliedBy(timesMore());
+        return usual.multipliedBy(timeoutFactor());
     }
 
     /**
      * Whether the candidate has acquired the leader key and is unreachable. It may have accepted writes that the old
      * primary lacks, so it counts as promoted, and the failover policy handles its absence next.
      */
-    private boolean hasLedUnheard() {
-        var node = seen.node(candidate);
-        var since = later(node.contact().since(), later(seen.startedAt(), change.startedAt()));
+    private boolean mayBePromotedUnreported() {
+        var node = observations.node(candidate);
+        var since = later(node.contact().since(), later(observations.startedAt(), change.startedAt()));
         return !node.isAttached()
-                && seen.recordedEpoch().equals(change.epoch())
+                && observations.recordedEpoch().equals(change.epoch())
                 && !now.isBefore(since.plus(timings.silence()));
     }
 
@@ -132,7 +132,7 @@ final class CandidateProgress {
         return Stream.concat(
                         state.leader().map(Leadership::timeline).stream(),
                         state.instances().keySet().stream()
-                                .flatMap(id -> seen
+                                .flatMap(id -> observations
                                         .node(id)
                                         .postgres()
                                         .flatMap(PostgresReport::timeline)
@@ -145,7 +145,7 @@ final class CandidateProgress {
     }
 
     /** It may receive its assignment only now, however long ago that was decided. */
-    private boolean isJustReached(NodeView node) {
+    private boolean hasJustConnected(NodeView node) {
         return now.isBefore(node.contact().since().plus(timings.silence()));
     }
 
@@ -153,32 +153,32 @@ final class CandidateProgress {
      * The factor on the promotion timeout. A candidate that is tried again gets more time with each aborted attempt,
      * because it may have much WAL to recover and starts over each time.
      */
-    private long timesMore() {
-        var inVain = state.leader()
+    private long timeoutFactor() {
+        var attempts = state.leader()
                 .map(leader -> change.epoch().value() - leader.epoch().value())
                 .orElse(1L);
         var isTriedAgain = state.suspicion()
                 .filter(suspicion -> suspicion.triedInVain().contains(candidate))
                 .isPresent();
         if (isTriedAgain) {
-            return inVain;
+            return attempts;
         }
         // The old primary is not recorded as tried, and comes up again after each round of the others.
-        return state.isLedBy(candidate) ? Math.max(1, inVain - A_ROUND) : 1;
+        return state.isLedBy(candidate) ? Math.max(1, attempts - ATTEMPTS_PER_ROUND) : 1;
     }
 
     /**
      * Another member that holds the leader key in a later epoch than the primary's. It may have accepted writes that
      * the candidate lacks.
      */
-    private Optional<InstanceId> overtaking() {
-        return FailoverPolicy.heir(state, seen)
+    private Optional<InstanceId> otherKeyHolder() {
+        return FailoverPolicy.laterKeyHolder(state, observations)
                 .filter(holder -> !holder.equals(candidate))
-                .filter(holder -> !seen.deniesToLead(holder, timings.silence(), now));
+                .filter(holder -> !observations.reportsNoWrites(holder, timings.silence(), now));
     }
 
-    private boolean isKeyInTheWay() {
-        return switch (seen.key()) {
+    private boolean mayKeyBeTaken() {
+        return switch (observations.key()) {
             case LeaderKey.Held held -> !held.holder().equals(candidate.value());
             case LeaderKey.Absent _ -> false;
             case LeaderKey.Unknown _ -> true;

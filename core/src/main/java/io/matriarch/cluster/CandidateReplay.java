@@ -26,9 +26,9 @@ final class CandidateReplay {
     }
 
     /** Why the candidate cannot get there. Its agent reports damage only after it has asked the other members for that WAL. */
-    static Optional<String> failure(ClusterState state, Observations seen, LeadershipChange change) {
+    static Optional<String> failure(ClusterState state, Observations observations, LeadershipChange change) {
         var required = required(state, change);
-        return storage(seen, change)
+        return storage(observations, change)
                 .flatMap(StorageReport::damage)
                 .filter(_ -> !state.isStandby() && !isRestore(change))
                 .filter(damage -> required.isEmpty()
@@ -48,15 +48,15 @@ final class CandidateReplay {
     }
 
     /** Whether the candidate is slow rather than stuck. */
-    static boolean advances(ClusterState state, Observations seen, LeadershipChange change, Instant now) {
-        return storage(seen, change).filter(StorageReport::replaying).isPresent()
-                && seen.node(change.subject())
+    static boolean advances(ClusterState state, Observations observations, LeadershipChange change, Instant now) {
+        return storage(observations, change).filter(StorageReport::replaying).isPresent()
+                && observations.node(change.subject())
                         .reportedAfter(now.minus(Timings.of(state.settings()).tolerance()));
     }
 
-    private static Optional<StorageReport> storage(Observations seen, LeadershipChange change) {
-        return seen.node(change.subject())
-                .word()
+    private static Optional<StorageReport> storage(Observations observations, LeadershipChange change) {
+        return observations.node(change.subject())
+                .currentReport()
                 .filter(word -> word.accepted().equals(change.epoch()))
                 .flatMap(AgentReport::storage);
     }
@@ -66,7 +66,7 @@ final class CandidateReplay {
      * copy the candidate's damage over the WAL that can repair it. After half of the candidate's time it is told anyway: if replay hangs for
      * another reason, it needs the candidate's WAL to be promoted instead.
      */
-    static boolean holdsBack(ClusterState state, Observations seen, InstanceId id, Instant now) {
+    static boolean holdsBack(ClusterState state, Observations observations, InstanceId id, Instant now) {
         return state.isQuorum()
                 && !state.isLedBy(id)
                 && state.change()
@@ -74,7 +74,7 @@ final class CandidateReplay {
                         .filter(change -> now.isBefore(change.lastStepAt()
                                 .plus(Timings.of(state.settings()).promotion().dividedBy(2))))
                         .filter(change -> required(state, change)
-                                .filter(end -> !hasReplayed(seen, change, end))
+                                .filter(end -> !hasReplayed(observations, change, end))
                                 .isPresent())
                         .isPresent();
     }
@@ -86,8 +86,8 @@ final class CandidateReplay {
     }
 
     /** A running standby acquires the leader key only after its replay, which ends short of a position inside a record. */
-    private static boolean hasReplayed(Observations seen, LeadershipChange change, Lsn end) {
-        var candidate = seen.node(change.subject());
+    private static boolean hasReplayed(Observations observations, LeadershipChange change, Lsn end) {
+        var candidate = observations.node(change.subject());
         return candidate
                         .postgres()
                         .filter(server -> server.mayBeWritable()
@@ -95,6 +95,6 @@ final class CandidateReplay {
                                         .filter(replayed -> replayed.isAtLeast(end))
                                         .isPresent())
                         .isPresent()
-                || (WalPosition.maySplitRecord(end) && candidate.isRunningStandby() && seen.isHeldBy(change.subject()));
+                || (WalPosition.maySplitRecord(end) && candidate.isRunningStandby() && observations.isHeldBy(change.subject()));
     }
 }

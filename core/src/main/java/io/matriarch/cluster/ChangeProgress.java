@@ -9,12 +9,12 @@ import java.time.Instant;
 /** The state machine of one change of primary: its next events, by what the agents report, and its timeout. */
 public sealed interface ChangeProgress permits BootstrapProgress, DetachProgress, FailoverProgress, SwitchoverProgress {
 
-    static ChangeProgress of(ClusterState state, Observations seen, Instant now, LeadershipChange change) {
+    static ChangeProgress of(ClusterState state, Observations observations, Instant now, LeadershipChange change) {
         return switch (change) {
-            case LeadershipChange.Bootstrap bootstrap -> new BootstrapProgress(state, seen, now, bootstrap);
-            case LeadershipChange.Revocation revocation -> new DetachProgress(state, seen, now, revocation);
-            case LeadershipChange.Failover failover -> new FailoverProgress(state, seen, now, failover);
-            case LeadershipChange.Switchover switchover -> new SwitchoverProgress(state, seen, now, switchover);
+            case LeadershipChange.Bootstrap bootstrap -> new BootstrapProgress(state, observations, now, bootstrap);
+            case LeadershipChange.Revocation revocation -> new DetachProgress(state, observations, now, revocation);
+            case LeadershipChange.Failover failover -> new FailoverProgress(state, observations, now, failover);
+            case LeadershipChange.Switchover switchover -> new SwitchoverProgress(state, observations, now, switchover);
         };
     }
 
@@ -29,19 +29,19 @@ public sealed interface ChangeProgress permits BootstrapProgress, DetachProgress
      * old primary has received the change. If not, that may have restarted in place and accept writes that the
      * candidate lacks. So its report is awaited for a bounded time, unless it has lost the leader key.
      */
-    default boolean mayBeTold() {
+    default boolean maySendAssignments() {
         return true;
     }
 
-    /** As {@link #mayBeTold()}, and true without a change of primary. */
-    static boolean mayBeTold(ClusterState state, Observations seen, Instant now) {
-        return state.change().map(change -> of(state, seen, now, change).mayBeTold()).orElse(true);
+    /** As {@link #maySendAssignments()}, and true without a change of primary. */
+    static boolean maySendAssignments(ClusterState state, Observations observations, Instant now) {
+        return state.change().map(change -> of(state, observations, now, change).maySendAssignments()).orElse(true);
     }
 
     /** Whether {@code id} keeps its last assignment for now. */
-    static boolean isHeldBack(ClusterState state, Observations seen, InstanceId id, Instant now) {
+    static boolean isHeldBack(ClusterState state, Observations observations, InstanceId id, Instant now) {
         return (state.change().orElse(null) instanceof LeadershipChange.Failover failover
-                        && new FailoverProgress(state, seen, now, failover).isToBeHeardFirst(id))
-                || CandidateReplay.holdsBack(state, seen, id, now);
+                        && new FailoverProgress(state, observations, now, failover).awaitsOldPrimaryReport(id))
+                || CandidateReplay.holdsBack(state, observations, id, now);
     }
 }

@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 final class ClosedPrimarySwitchover {
 
     /** The least time between two attempts on the same primary. */
-    private static final Duration AGAIN = Duration.ofMinutes(10);
+    private static final Duration RETRY_PAUSE = Duration.ofMinutes(10);
 
     private ClosedPrimarySwitchover() {}
 
     static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
         var state = context.state();
-        var seen = context.seen();
+        var observations = context.observations();
         var now = context.now();
         var witnesses = new TreeMap<InstanceId, ClosedPrimary>();
         for (var id : state.instances().keySet()) {
-            var report = seen.node(id).word().filter(word -> streamsFrom(state, leader, word));
+            var report = observations.node(id).currentReport().filter(word -> streamsFrom(state, leader, word));
             var closed = report.flatMap(word -> ClosedPrimary.in(Condition.in(word), leader.instance()));
             if (report.isPresent() && closed.isEmpty()) {
                 return List.of();
@@ -69,7 +69,7 @@ final class ClosedPrimarySwitchover {
     private static boolean wasTriedLately(ClusterState state, Leadership leader, Instant now) {
         return state.instance(leader.instance())
                 .flatMap(primary -> primary.integrityOrNone().switchoverAt())
-                .filter(at -> now.isBefore(at.plus(AGAIN)))
+                .filter(at -> now.isBefore(at.plus(RETRY_PAUSE)))
                 .isPresent();
     }
 

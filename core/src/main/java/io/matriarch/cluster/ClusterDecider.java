@@ -30,7 +30,7 @@ import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ public final class ClusterDecider {
     public static final CommandDecider RULES = new CommandDecider() {
         @Override
         public Decision decide(DecisionContext context, ClusterCommand command) {
-            return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+            return ClusterDecider.decide(context.state(), command, context.observations(), context.now(), context.ids());
         }
 
         @Override
@@ -59,32 +59,32 @@ public final class ClusterDecider {
 
     private final DecisionContext context;
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
     private final IdGenerator ids;
 
-    private ClusterDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        this.context = new DecisionContext(state, seen, now, ids);
+    private ClusterDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+        this.context = new DecisionContext(state, observations, now, ids);
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.now = now;
         this.ids = ids;
     }
 
     /** The answer to {@code command}. */
     public static Decision decide(
-            ClusterState state, ClusterCommand command, Observations seen, Instant now, IdGenerator ids) {
-        return decide(new DecisionContext(state, seen, now, ids), CommandRequest.of(command));
+            ClusterState state, ClusterCommand command, Observations observations, Instant now, IdGenerator ids) {
+        return decide(new DecisionContext(state, observations, now, ids), CommandRequest.of(command));
     }
 
     /** The same with the caller's options. */
     public static Decision decide(DecisionContext context, CommandRequest request) {
         var state = context.state();
         var now = context.now();
-        var decision = new ClusterDecider(state, context.seen(), now, context.ids()).admit(request.command());
+        var decision = new ClusterDecider(state, context.observations(), now, context.ids()).admit(request.command());
         return switch (request.options().noTerminate() ? Drain.withoutTermination(decision, now) : decision) {
             case Decision.Accepted(var operation, var events) ->
-                Guards.refusal(RULES, DecisionContext.preview(state, context.seen(), now), request, events)
+                Guards.refusal(RULES, DecisionContext.preview(state, context.observations(), now), request, events)
                         .map(ClusterDecider::refused)
                         .orElseGet(() -> new Decision.Accepted(operation, FirstWrite.superseding(state, events, now)));
             case Decision.Refused refused -> refused;
@@ -102,7 +102,7 @@ public final class ClusterDecider {
                 return HandoverCommands.start(state, command, now, ids);
             }
             return command instanceof ClusterCommand.Apply(var spec)
-                    ? new ApplyDecider(state, seen, now, ids).register(spec)
+                    ? new ApplyDecider(state, observations, now, ids).register(spec)
                     : refused(new Refusal.NoSuchCluster(state.name()));
         }
         var target = target(command);
@@ -150,8 +150,8 @@ public final class ClusterDecider {
 
     private Decision decide(ClusterCommand command) {
         return switch (command) {
-            case ClusterCommand.Apply c -> new ApplyDecider(state, seen, now, ids).converge(c.spec());
-            case ClusterCommand.AddInstance c -> new ApplyDecider(state, seen, now, ids).add(c.instance());
+            case ClusterCommand.Apply c -> new ApplyDecider(state, observations, now, ids).converge(c.spec());
+            case ClusterCommand.AddInstance c -> new ApplyDecider(state, observations, now, ids).add(c.instance());
             case ClusterCommand.RemoveInstance c ->
                 new HostDecider(context, RULES, c.instance())
                         .underMaintenance()
@@ -160,19 +160,19 @@ public final class ClusterDecider {
             case ClusterCommand.Adopt _, ClusterCommand.Release _ -> HandoverCommands.start(state, command, now, ids);
             case ClusterCommand.Switchover c ->
                 state.isStandby()
-                        ? new LeaderDecider(state, seen, now, ids).switchover(c)
+                        ? new LeaderDecider(state, observations, now, ids).switchover(c)
                         : withInputs(
-                                new LeaderDecider(state, seen, now, ids).switchover(c),
+                                new LeaderDecider(state, observations, now, ids).switchover(c),
                                 new DecisionInputs.Request(true, c.candidate(), false));
             case ClusterCommand.Failover c
             when c.force()
                     && c.candidate()
-                            .filter(id -> Standing.of(state, id).needsConsent())
+                            .filter(id -> HostEligibility.of(state, id).needsConsent())
                             .isPresent() ->
-                new ClusterDecider(HostDecider.consenting(state, c.candidate().orElseThrow()), seen, now, ids)
+                new ClusterDecider(HostDecider.consenting(state, c.candidate().orElseThrow()), observations, now, ids)
                         .decide(c);
             case ClusterCommand.Failover c -> failover(c);
-            case ClusterCommand.Pause c -> Pausing.pause(state, c, now);
+            case ClusterCommand.Pause c -> PauseDecider.pause(state, c, now);
             case ClusterCommand.Resume c ->
                 state.paused()
                         ? accepted(new ClusterResumed(now))
@@ -191,13 +191,13 @@ public final class ClusterDecider {
                 new SiteDecider(context).decide(c.request());
             case ClusterCommand.Host c ->
                 new HostDecider(context, RULES, c.instance()).decide(c.request());
-            case ClusterCommand.Rotate c -> RotationProgress.start(state, seen, now, ids);
+            case ClusterCommand.Rotate c -> RotationProgress.start(state, observations, now, ids);
             case ClusterCommand.Abort c -> RunningOperations.abort(context, c);
         };
     }
 
     private Decision failover(ClusterCommand.Failover command) {
-        var decider = new LeaderDecider(state, seen, now, ids);
+        var decider = new LeaderDecider(state, observations, now, ids);
         if (decider.prefersSwitchover(command)
                 && admit(new ClusterCommand.Switchover(command.candidate())) instanceof Decision.Accepted switchover) {
             return switchover;
@@ -208,7 +208,7 @@ public final class ClusterDecider {
 
     private Decision withInputs(Decision decision, DecisionInputs.Request request) {
         return decision instanceof Decision.Accepted(var operation, var events)
-                ? new Decision.Accepted(operation, RecordedInputs.addTo(events, state, seen, Optional.of(request)))
+                ? new Decision.Accepted(operation, RecordedInputs.addTo(events, state, observations, Optional.of(request)))
                 : decision;
     }
 
@@ -228,6 +228,6 @@ public final class ClusterDecider {
     }
 
     private TaskDecider tasks() {
-        return new TaskDecider(state, seen, now, ids);
+        return new TaskDecider(state, observations, now, ids);
     }
 }

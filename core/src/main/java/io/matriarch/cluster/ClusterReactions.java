@@ -7,7 +7,7 @@ import io.matriarch.cluster.internal.command.Promotion;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.common.MembershipProgress;
 import io.matriarch.cluster.internal.host.HostProgress;
-import io.matriarch.cluster.internal.journal.AdoptionProgress;
+import io.matriarch.cluster.internal.journal.JournalRecovery;
 import io.matriarch.cluster.internal.journal.FoundCluster;
 import io.matriarch.cluster.internal.rollout.RolloutOperation;
 import io.matriarch.cluster.internal.rollout.RolloutProgress;
@@ -60,11 +60,11 @@ public final class ClusterReactions {
     /** A shorter wait is not recorded. */
     static final Duration LONG_WAIT = Duration.ofSeconds(3);
 
-    private static final Duration NEWS_AGAIN_AFTER = Duration.ofMinutes(1);
+    private static final Duration RECORD_AGAIN_AFTER = Duration.ofMinutes(1);
 
     private final DecisionContext context;
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
     private final IdGenerator ids;
     /** Whether an agent decides. It does only failover, rejoin and the switchover from a full disk. */
@@ -74,20 +74,20 @@ public final class ClusterReactions {
         this.byAgent = byAgent;
         this.context = context;
         this.state = context.state();
-        this.seen = context.seen();
+        this.observations = context.observations();
         this.now = context.now();
         this.ids = context.ids();
     }
 
     /** The next step. */
-    public static Reaction react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        var context = new DecisionContext(state, seen, now, ids);
+    public static Reaction react(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+        var context = new DecisionContext(state, observations, now, ids);
         return switch (state.lifecycle()) {
             case UNKNOWN, REMOVED -> Reaction.none();
-            case LEAVING -> RemovalProgress.react(state, seen, now);
+            case LEAVING -> RemovalProgress.react(state, observations, now);
             case MANAGED ->
                 ofSite(context, SiteProgress::recordOfHosts)
-                        .or(() -> AdoptionProgress.react(state, seen, now))
+                        .or(() -> JournalRecovery.react(state, observations, now))
                         .orElseGet(() -> new ClusterReactions(context, false).ofOrchestrator());
         };
     }
@@ -104,14 +104,14 @@ public final class ClusterReactions {
         if (expired.isPresent()) {
             return new Reaction(List.of(expired.get()), reaction.needs());
         }
-        return !ClusterCondition.isCalm(state)
+        return !ClusterCondition.hasStablePrimary(state)
                 ? new Reaction(IntegrityProgress.ofJobs(context), reaction.needs())
                 : reaction;
     }
 
     /** The next step of an agent that holds the decider key. */
-    static Reaction failoverAndRejoin(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        var context = new DecisionContext(state, seen, now, ids);
+    static Reaction failoverAndRejoin(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+        var context = new DecisionContext(state, observations, now, ids);
         return ofSite(context, SiteProgress::urgent)
                 .orElseGet(() -> new ClusterReactions(context, true).react());
     }
@@ -137,7 +137,7 @@ public final class ClusterReactions {
     private Reaction react() {
         if (state.change().isPresent()) {
             var progress =
-                    ChangeProgress.of(state, seen, now, state.change().get()).react();
+                    ChangeProgress.of(state, observations, now, state.change().get()).react();
             return progress.events().isEmpty()
                     ? standbysBeforeSwitchover().map(Reaction::of).orElseGet(() -> withTasks(progress))
                     : withSuspicion(progress);
@@ -150,8 +150,8 @@ public final class ClusterReactions {
         return state.change().orElse(null) instanceof LeadershipChange.Switchover switchover
                         && switchover.isBeingPrepared()
                         && !SyncPolicy.of(state.settings()).strict()
-                        && conditionOf(state.leader().orElseThrow()) instanceof LeaderCondition.Well
-                ? StandbyChoice.event(state, seen, Timings.of(state.settings()), now)
+                        && conditionOf(state.leader().orElseThrow()) instanceof LeaderCondition.Healthy
+                ? SyncStandbyChoice.event(state, observations, Timings.of(state.settings()), now)
                 : Optional.empty();
     }
 
@@ -160,7 +160,7 @@ public final class ClusterReactions {
     }
 
     private List<ClusterEvent> endedTasks() {
-        var ended = TaskProgress.events(state, seen, now, task -> !byAgent || AgentReactions.supervises(task));
+        var ended = TaskProgress.events(state, observations, now, task -> !byAgent || AgentReactions.supervises(task));
         return ended.isEmpty() && !byAgent ? TaskProgress.expired(context) : ended;
     }
 
@@ -182,7 +182,7 @@ public final class ClusterReactions {
     }
 
     private LeaderCondition conditionOf(Leadership leader) {
-        return LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now);
+        return LeaderCondition.of(state, leader, observations, Timings.of(state.settings()), now);
     }
 
     /**
@@ -190,11 +190,11 @@ public final class ClusterReactions {
      * reported may have data.
      */
     private Reaction bootstrap() {
-        if (seen.key() instanceof LeaderKey.Unknown) {
+        if (observations.key() instanceof LeaderKey.Unknown) {
             return new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
         }
-        return new FoundCluster(state, seen, now).silent().isEmpty()
-                ? AdoptionProgress.bootstrapOf(context)
+        return new FoundCluster(state, observations, now).silent().isEmpty()
+                ? JournalRecovery.bootstrapOf(context)
                         .map(Reaction::of)
                         .orElseGet(Reaction::none)
                 : Reaction.none();
@@ -202,55 +202,55 @@ public final class ClusterReactions {
 
     private Reaction withLeader(Leadership leader) {
         var recorded =
-                StandbyChoice.fromEtcd(state, leader, seen, now).or(() -> HostProgress.software(state, seen, now));
+                SyncStandbyChoice.fromEtcd(state, leader, observations, now).or(() -> HostProgress.software(state, observations, now));
         if (recorded.isPresent()) {
             return Reaction.of(recorded.get());
         }
         var timings = Timings.of(state.settings());
         var condition = conditionOf(leader);
         var events = new ArrayList<ClusterEvent>();
-        var news = suspicionOrRecovery(leader, condition);
-        news.ifPresent(events::add);
-        var suspected = news.map(state::evolve).orElse(state);
-        var assessed = onAssessment(suspected, leader, FailoverPolicy.assess(suspected, seen, now));
-        events.addAll(RecordedInputs.addTo(assessed.events(), suspected, seen, Optional.empty()));
+        var healthChange = suspicionOrRecovery(leader, condition);
+        healthChange.ifPresent(events::add);
+        var suspected = healthChange.map(state::evolve).orElse(state);
+        var assessed = onAssessment(suspected, leader, FailoverPolicy.assess(suspected, observations, now));
+        events.addAll(RecordedInputs.addTo(assessed.events(), suspected, observations, Optional.empty()));
         if (events.isEmpty() && state.suspicion().isEmpty()) {
-            FirstWrite.completion(leader, seen, now).ifPresent(events::add);
+            FirstWrite.completion(leader, observations, now).ifPresent(events::add);
         }
         if (events.isEmpty() && !byAgent) {
-            Promotion.event(state, seen, now, ids).ifPresent(events::add);
+            Promotion.event(state, observations, now, ids).ifPresent(events::add);
         }
         if (events.isEmpty()) {
-            events.addAll(byAgent ? List.of() : RebuildProgress.events(state, seen, now));
+            events.addAll(byAgent ? List.of() : RebuildProgress.events(state, observations, now));
             events.addAll(endedTasks());
-            events.addAll(byAgent ? List.of() : HealthProgress.events(state, seen, now));
+            events.addAll(byAgent ? List.of() : HealthProgress.events(state, observations, now));
             events.addAll(byAgent ? List.of() : IntegrityProgress.events(context));
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
-            events.addAll(MembershipProgress.events(state, seen, timings, now));
-            StandbyChoice.event(state, seen, timings, now).ifPresent(events::add);
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy) {
+            events.addAll(MembershipProgress.events(state, observations, timings, now));
+            SyncStandbyChoice.event(state, observations, timings, now).ifPresent(events::add);
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
             events.addAll(RolloutProgress.events(context, ClusterDecider.RULES, leader));
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
             events.addAll(new Scheduling(context, ClusterDecider.RULES).events());
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well) {
-            events.addAll(Relief.events(context, ClusterDecider.RULES, leader));
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy) {
+            events.addAll(DiskFullSwitchover.events(context, ClusterDecider.RULES, leader));
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
             events.addAll(DamagedPrimary.events(context, ClusterDecider.RULES, leader));
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
             events.addAll(ClosedPrimarySwitchover.events(context, ClusterDecider.RULES, leader));
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
             RotationProgress.event(context, leader).ifPresent(events::add);
         }
-        if (events.isEmpty() && condition instanceof LeaderCondition.Well && !byAgent) {
-            events.addAll(CatalogProgress.events(state, seen, now));
-            events.addAll(ConsumerProgress.events(state, seen, now));
+        if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
+            events.addAll(CatalogProgress.events(state, observations, now));
+            events.addAll(ConsumerProgress.events(state, observations, now));
         }
         if (events.isEmpty() && !byAgent) {
             events.addAll(HostProgress.events(context, ClusterDecider.RULES));
@@ -260,10 +260,10 @@ public final class ClusterReactions {
 
     private Optional<ClusterEvent> suspicionOrRecovery(Leadership leader, LeaderCondition condition) {
         return switch (condition) {
-            case LeaderCondition.Working w -> Optional.empty();
-            case LeaderCondition.Well w ->
-                seen.node(leader.instance()).isAttached() && !isAboutToTellItsTimeline(leader)
-                        ? trust(leader)
+            case LeaderCondition.Pending w -> Optional.empty();
+            case LeaderCondition.Healthy w ->
+                observations.node(leader.instance()).isAttached() && !awaitsTimeline(leader)
+                        ? recovered(leader)
                         : Optional.empty();
             case LeaderCondition.Stopped s -> suspect(leader, condition);
             case LeaderCondition.Unhealthy u -> suspect(leader, condition);
@@ -272,7 +272,7 @@ public final class ClusterReactions {
     }
 
     /** Also records the timeline of an unsuspected primary whose promotion was not reported. */
-    private Optional<ClusterEvent> trust(Leadership leader) {
+    private Optional<ClusterEvent> recovered(Leadership leader) {
         var timeline = unknownTimeline(leader);
         return state.suspicion()
                 .map(this::recovery)
@@ -285,8 +285,8 @@ public final class ClusterReactions {
      * A server that was just promoted has not reported its new timeline yet, and this may be the only chance to record
      * it.
      */
-    private boolean isAboutToTellItsTimeline(Leadership leader) {
-        return seen.node(leader.instance())
+    private boolean awaitsTimeline(Leadership leader) {
+        return observations.node(leader.instance())
                 .postgres()
                 .filter(server -> server.isWritable() && server.timeline().isEmpty())
                 .isPresent();
@@ -294,7 +294,7 @@ public final class ClusterReactions {
 
     /** The primary's timeline, if it is not the journal's because its promotion was not reported. */
     private Optional<Timeline> unknownTimeline(Leadership leader) {
-        return seen.node(leader.instance())
+        return observations.node(leader.instance())
                 .postgres()
                 .flatMap(PostgresReport::timeline)
                 .filter(timeline -> !timeline.equals(leader.timeline()));
@@ -311,16 +311,16 @@ public final class ClusterReactions {
         if (state.suspicion().isPresent()) {
             return Optional.empty();
         }
-        var node = seen.node(leader.instance());
+        var node = observations.node(leader.instance());
         // A decider that has just started may have found it stopped, and never seen it healthy.
-        var lastWellAt = (state.isStandby() ? node.lastHeldAt() : node.lastWellAt())
+        var lastHealthyAt = (state.isStandby() ? node.lastHeldAt() : node.lastHealthyAt())
                 .or(node::stoppedSince)
                 .orElse(now);
         return Optional.of(new LeaderSuspected(
                 leader.epoch(),
                 leader.instance(),
-                lastWellAt,
-                FailoverPolicy.evidenceOf(leader, condition, seen, now),
+                lastHealthyAt,
+                FailoverPolicy.evidenceOf(leader, condition, observations, now),
                 now));
     }
 
@@ -330,7 +330,7 @@ public final class ClusterReactions {
             case Assessment.Wait wait -> new Reaction(deferral(suspected, leader, wait), wait.needs());
             case Assessment.Refuse refuse ->
                 new Reaction(
-                        isNews(suspected, refuse)
+                        isUnrecorded(suspected, refuse)
                                 ? List.of(new FailoverRefused(
                                         leader.epoch(),
                                         leader.instance(),
@@ -342,9 +342,9 @@ public final class ClusterReactions {
                                 : List.of(),
                         new TreeSet<>(List.of(Assessment.Need.FRESH_REPORTS)));
             case Assessment.RestartLeader restart -> new Reaction(restart(leader, restart), new TreeSet<>());
-            case Assessment.Revoke revoke -> Reaction.of(revocation(suspected, leader, revoke));
+            case Assessment.Detach revoke -> Reaction.of(detachment(suspected, leader, revoke));
             case Assessment.Promote promote ->
-                Reaction.of(new FailoverDecision(suspected, seen, now).automatic(ids.next(), promote));
+                Reaction.of(new FailoverDecision(suspected, observations, now).automatic(ids.next(), promote));
         };
     }
 
@@ -374,20 +374,20 @@ public final class ClusterReactions {
         var isLong = !now.isBefore(since.plus(LONG_WAIT));
         var known =
                 suspected.standstill().filter(s -> s.code().equals(wait.code())).isPresent();
-        var isNews = !known && !wasRecordedLately(suspected, wait.code());
+        var isUnrecorded = !known && !wasRecordedLately(suspected, wait.code());
         var isUnexplained = !now.isBefore(since.plus(LONG_WAIT.multipliedBy(2)))
                 && suspected
                         .suspicion()
                         .filter(s ->
                                 s.standstills().isEmpty() && s.triedInVain().isEmpty() && !s.restartOrdered())
                         .isPresent();
-        return isLong && isNews && (isUnexplained || !wait.code().equals(FailoverPolicy.ASKING))
+        return isLong && isUnrecorded && (isUnexplained || !wait.code().equals(FailoverPolicy.ASKING))
                 ? List.of(new FailoverDeferred(
                         leader.epoch(), leader.instance(), wait.code(), wait.reason(), wait.evidence(), now))
                 : List.of();
     }
 
-    private boolean isNews(ClusterState suspected, Assessment.Refuse refuse) {
+    private boolean isUnrecorded(ClusterState suspected, Assessment.Refuse refuse) {
         var known = suspected
                 .standstill()
                 .filter(s -> s.code().equals(refuse.code()) && s.sentence().equals(refuse.reason()))
@@ -402,12 +402,12 @@ public final class ClusterReactions {
     private boolean wasRecordedLately(ClusterState suspected, String code) {
         return suspected
                 .suspicion()
-                .flatMap(s -> s.standstill(code))
-                .filter(s -> now.isBefore(s.since().plus(NEWS_AGAIN_AFTER)))
+                .flatMap(s -> s.blockedReason(code))
+                .filter(s -> now.isBefore(s.since().plus(RECORD_AGAIN_AFTER)))
                 .isPresent();
     }
 
-    private RevocationStarted revocation(ClusterState suspected, Leadership leader, Assessment.Revoke revoke) {
+    private RevocationStarted detachment(ClusterState suspected, Leadership leader, Assessment.Detach revoke) {
         var suspicion = suspected.suspicion();
         return new RevocationStarted(
                 ids.next(),
@@ -423,6 +423,6 @@ public final class ClusterReactions {
     }
 
     private Epoch nextEpoch() {
-        return seen.nextAfter(state.epoch());
+        return observations.nextAfter(state.epoch());
     }
 }

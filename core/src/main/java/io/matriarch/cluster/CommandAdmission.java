@@ -5,7 +5,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Requested;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -59,7 +59,7 @@ final class CommandAdmission {
                 return new Decision.Refused(refusal.get());
             }
         }
-        var decision = answer.map(Endings::accepted)
+        var decision = answer.map(OperationEndings::accepted)
                 .orElseGet(() -> unlessHandsOff(context.state(), requested, admitted.get()));
         return decision instanceof Decision.Accepted(var operation, var events)
                 ? new Decision.Accepted(

@@ -24,7 +24,7 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
         var state = context.state();
         var waits = state.isQuorum()
                 && !state.standbys().isEmpty()
-                && ClusterCondition.isCalm(state)
+                && ClusterCondition.hasStablePrimary(state)
                 && !ClusterCondition.suspendsFailover(state)
                 && context.primaryServes();
         return state
@@ -33,18 +33,18 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
                         && LostHosts.synchronousAmong(state, leader.instance(), LostHosts.available(context))
                                 .isEmpty())
                 // A standby whose agent is unreachable may go on acknowledging.
-                .filter(leader -> context.seen()
+                .filter(leader -> context.observations()
                         .node(leader.instance())
-                        .word()
-                        .filter(report -> report.commitsWait() || awaitsFirstStandby(context.seen(), leader))
+                        .currentReport()
+                        .filter(report -> report.commitsWait() || awaitsFirstStandby(context.observations(), leader))
                         .isPresent())
                 .map(leader -> new CommitWait(context, leader))
                 .stream();
     }
 
     /** Until a standby has caught up once, the agent's heartbeat writes wait for none, and so do not show that commits do. */
-    static boolean awaitsFirstStandby(Observations seen, Leadership leader) {
-        return seen.standbysOf(leader.epoch())
+    static boolean awaitsFirstStandby(Observations observations, Leadership leader) {
+        return observations.standbysOf(leader.epoch())
                 .filter(stored -> stored.record().former().contains(StandbySet.NONE))
                 .isPresent();
     }
@@ -73,7 +73,7 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
     public Progress progress() {
         var state = context.state();
         var since = state.standbys().standbys().stream()
-                .map(id -> context.seen().node(id).contact().since())
+                .map(id -> context.observations().node(id).contact().since())
                 .filter(leader.since()::isBefore)
                 .max(Comparator.naturalOrder())
                 .orElse(leader.since());
@@ -93,7 +93,7 @@ record CommitWait(DecisionContext context, Leadership leader) implements Operati
     @Override
     public Optional<Ending> force() {
         // With pg_sync_strict an agent never drops its last synchronous standby within its epoch.
-        var started = new FailoverDecision(context.state(), context.seen(), context.now())
+        var started = new FailoverDecision(context.state(), context.observations(), context.now())
                 .withoutStandbys(context.ids().next(), leader);
         return Optional.of(Ending.through(started.operation(), List.of(started), "no commit" + LostHosts.ONE_COPY))
                 .filter(_ -> context.state().handsOff().isEmpty());

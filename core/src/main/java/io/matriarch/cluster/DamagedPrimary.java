@@ -20,7 +20,7 @@ import java.util.Optional;
 final class DamagedPrimary {
 
     /** Each attempt that is aborted has interrupted the writes. */
-    private static final Duration AGAIN = Duration.ofHours(6);
+    private static final Duration RETRY_PAUSE = Duration.ofHours(6);
 
     private static final Duration SETTLED = Duration.ofMinutes(1);
 
@@ -34,7 +34,7 @@ final class DamagedPrimary {
                 .isPresent();
         var wasTried = state.instance(leader.instance())
                 .flatMap(primary -> primary.integrityOrNone().switchoverAt())
-                .filter(at -> now.isBefore(at.plus(AGAIN)))
+                .filter(at -> now.isBefore(at.plus(RETRY_PAUSE)))
                 .isPresent();
         if (!wasPromotedDamaged
                 || wasTried

@@ -62,13 +62,13 @@ public final class DeciderNeed {
                 .or(() -> because("%s does not hold the leader key".formatted(leader.instance()), !isHeld))
                 .or(() -> state.instances().values().stream()
                         .filter(instance ->
-                                isCounted(instance) && !member.registered().contains(instance.id()))
+                                needsMemberKey(instance) && !member.registered().contains(instance.id()))
                         .findFirst()
                         .map(instance -> "the member key of %s has expired".formatted(instance.id())));
     }
 
     /** The membership of an instance does not change during a task. */
-    private static boolean isCounted(InstanceState instance) {
+    private static boolean needsMemberKey(InstanceState instance) {
         return instance.membership() == Membership.JOINED && instance.task().isEmpty();
     }
 
@@ -85,11 +85,11 @@ public final class DeciderNeed {
     private static Optional<String> ofLeader(ClusterState state, AgentReport report) {
         var blocksWrites = report.commitsWait()
                 || report.ailment()
-                        .filter(ailment -> ailment == AgentReport.Ailment.WAL_DISK_FULL
-                                || ailment == AgentReport.Ailment.DATA_DISK_FULL)
+                        .filter(condition -> condition == AgentReport.HealthCondition.WAL_DISK_FULL
+                                || condition == AgentReport.HealthCondition.DATA_DISK_FULL)
                         .isPresent();
-        return because("the leader does not accept writes", !LeaderCondition.leads(state, report) || blocksWrites)
-                .or(() -> because("the synchronous standby set is outdated", StandbyChoice.isDue(state, report)));
+        return because("the leader does not accept writes", !LeaderCondition.serves(state, report) || blocksWrites)
+                .or(() -> because("the synchronous standby set is outdated", SyncStandbyChoice.isDue(state, report)));
     }
 
     private static Optional<String> ofStandby(ClusterState state, InstanceState own, AgentReport report) {

@@ -76,7 +76,7 @@ final class DecisionImport {
         ofOneAgent.stream()
                 .filter(entry -> !entry.events().isEmpty())
                 .findFirst()
-                .ifPresent(this::abandonOwnChange);
+                .ifPresent(this::abortOwnChange);
         decided.forEach(this::admitCandidate);
         decided.stream()
                 .filter(event -> event instanceof LeaderRestartOrdered && !SettledDecisions.include(state, event))
@@ -103,7 +103,7 @@ final class DecisionImport {
                         ? state.leader()
                                 .<ClusterEvent>map(
                                         leader -> FirstWrite.completed(failover, leader.timeline(), leader.since()))
-                        : abandonment(change, "the journal has already recorded this change of primary"))
+                        : abortEvent(change, "the journal has already recorded this change of primary"))
                 .ifPresent(this::add);
     }
 
@@ -114,18 +114,18 @@ final class DecisionImport {
                         && switchover.operation().equals(change.operation()));
     }
 
-    private void abandonOwnChange(LoggedDecision entry) {
+    private void abortOwnChange(LoggedDecision entry) {
         var reason = "it was not stored in etcd before the agent of %s took over deciding".formatted(entry.decider());
         state.siteSwitchIn(SiteSwitch.Phase.STOPPING)
                 .ifPresent(own -> add(
                         new SiteSwitchEnded(own.operation(), false, "the site switch was aborted: " + reason, now)));
         state.change()
                 .filter(own -> !isSameChange(own, entry.during()))
-                .flatMap(own -> abandonment(own, reason))
+                .flatMap(own -> abortEvent(own, reason))
                 .ifPresent(this::add);
     }
 
-    private Optional<ClusterEvent> abandonment(LeadershipChange change, String reason) {
+    private Optional<ClusterEvent> abortEvent(LeadershipChange change, String reason) {
         return switch (change) {
             case LeadershipChange.Revocation r ->
                 Optional.of(new RevocationAbandoned(r.operation(), r.epoch(), reason, now));

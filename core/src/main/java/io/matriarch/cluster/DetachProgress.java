@@ -2,7 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.Observations;
-import io.matriarch.failover.PledgedStandbys;
+import io.matriarch.failover.DetachedStandbys;
 import io.matriarch.failover.RecordedInputs;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -16,14 +16,14 @@ import java.util.Optional;
 final class DetachProgress implements ChangeProgress {
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
     private final LeadershipChange.Revocation change;
 
-    DetachProgress(ClusterState state, Observations seen, Instant now, LeadershipChange.Revocation change) {
+    DetachProgress(ClusterState state, Observations observations, Instant now, LeadershipChange.Revocation change) {
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.timings = Timings.of(state.settings());
         this.now = now;
         this.change = change;
@@ -35,60 +35,60 @@ final class DetachProgress implements ChangeProgress {
      */
     @Override
     public Reaction react() {
-        var recorded = seen.key().standbys();
+        var recorded = observations.key().standbys();
         if (recorded.filter(stored -> stored.revision() != change.recordedAt()).isPresent()) {
-            return giveUp("the synchronous standby set in etcd has changed");
+            return abort("the synchronous standby set in etcd has changed");
         }
-        if (isFound() && hasRecoveredUntold()) {
-            return giveUp("%s accepts writes again and has not received the new epoch".formatted(change.from()));
+        if (isRecovered() && servesUnaware()) {
+            return abort("%s accepts writes again and has not received the new epoch".formatted(change.from()));
         }
-        var pledged = new PledgedStandbys(state, change.from(), seen, change.epoch());
-        if (pledged.awaitsOthers(change, now)) {
+        var detached = new DetachedStandbys(state, change.from(), observations, change.epoch());
+        if (detached.awaitsOthers(change, now)) {
             return Reaction.none();
         }
-        var best = pledged.best(change.standbys());
+        var best = detached.best(change.standbys());
         if (best.isPresent()) {
-            return Reaction.of(new FailoverDecision(state, seen, now)
-                    .afterRevocation(change, pledged, best.get())
-                    .decidedOn(RecordedInputs.of(state, seen, Optional.empty())));
+            return Reaction.of(new FailoverDecision(state, observations, now)
+                    .afterDetach(change, detached, best.get())
+                    .decidedOn(RecordedInputs.of(state, observations, Optional.empty())));
         }
-        if (pledged.hasOldStopped(change.standbys()) && pledged.areAllThatAnswer()) {
-            return giveUp("%s is reachable again and no standby is eligible for promotion".formatted(change.from()));
+        if (detached.hasOldPrimaryStopped(change.standbys()) && detached.includeAllReachable()) {
+            return abort("%s is reachable again and no standby is eligible for promotion".formatted(change.from()));
         }
         return now.isBefore(deadline())
                 ? Reaction.none()
-                : giveUp(change.standbys().arithmetic(pledged.instances()));
+                : abort(change.standbys().describeDetachments(detached.instances()));
     }
 
     @Override
     public Instant deadline() {
-        return CandidateProgress.later(change.lastStepAt(), seen.startedAt()).plus(timings.promotion());
+        return CandidateProgress.later(change.lastStepAt(), observations.startedAt()).plus(timings.promotion());
     }
 
     @Override
-    public boolean mayBeTold() {
-        return !isFound()
-                || seen.node(change.from()).word().isPresent()
-                || (seen.key() instanceof LeaderKey.Absent)
-                || !now.isBefore(seen.startedAt().plus(timings.silence()));
+    public boolean maySendAssignments() {
+        return !isRecovered()
+                || observations.node(change.from()).currentReport().isPresent()
+                || (observations.key() instanceof LeaderKey.Absent)
+                || !now.isBefore(observations.startedAt().plus(timings.silence()));
     }
 
     /** Whether an earlier orchestrator decided it, and may have died before telling any agent. */
-    private boolean isFound() {
-        return change.startedAt().isBefore(seen.startedAt());
+    private boolean isRecovered() {
+        return change.startedAt().isBefore(observations.startedAt());
     }
 
-    private boolean hasRecoveredUntold() {
-        return seen.node(change.from())
-                        .word()
+    private boolean servesUnaware() {
+        return observations.node(change.from())
+                        .currentReport()
                         .filter(word -> word.servesWrites() && !word.commitsWait())
                         .isPresent()
                 && state.instances().keySet().stream()
-                        .flatMap(id -> seen.node(id).word().stream())
+                        .flatMap(id -> observations.node(id).currentReport().stream())
                         .allMatch(word -> word.accepted().isBefore(change.epoch()));
     }
 
-    private Reaction giveUp(String why) {
+    private Reaction abort(String why) {
         return Reaction.of(new RevocationAbandoned(change.operation(), change.epoch(), why, now));
     }
 }

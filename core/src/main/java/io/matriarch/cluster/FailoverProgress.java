@@ -2,9 +2,9 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.backup.RestoreProgress;
 import io.matriarch.cluster.internal.command.Promotion;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.failover.Observations;
-import io.matriarch.failover.Room;
+import io.matriarch.failover.FreeSpace;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -17,68 +17,68 @@ import java.util.Optional;
 final class FailoverProgress implements ChangeProgress {
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
     private final LeadershipChange.Failover change;
     private final CandidateProgress candidate;
 
-    FailoverProgress(ClusterState state, Observations seen, Instant now, LeadershipChange.Failover change) {
+    FailoverProgress(ClusterState state, Observations observations, Instant now, LeadershipChange.Failover change) {
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.timings = Timings.of(state.settings());
         this.now = now;
         this.change = change;
-        this.candidate = new CandidateProgress(state, seen, now, change);
+        this.candidate = new CandidateProgress(state, observations, now, change);
     }
 
     @Override
     public Reaction react() {
-        var leads = candidate.promotedTimeline();
+        var timeline = candidate.promotedTimeline();
         var system = RestoreProgress.systemRestored(state, change, now);
-        if (leads.isPresent() && (system.isEmpty() || seen.node(change.to()).isAttached())) {
-            var promoted = FirstWrite.promoted(state, seen, change, leads.get(), now);
+        if (timeline.isPresent() && (system.isEmpty() || observations.node(change.to()).isAttached())) {
+            var promoted = FirstWrite.promoted(state, observations, change, timeline.get(), now);
             return system.map(restored -> Reaction.of(restored, promoted)).orElseGet(() -> Reaction.of(promoted));
         }
         var failure = candidate.failureOf(deadline());
-        var again = Promotion.again(state, seen, change, failure, now);
+        var again = Promotion.retry(state, observations, change, failure, now);
         if (again.isPresent()) {
             return Reaction.of(again.get());
         }
-        var back = replaced().filter(_ -> change.restored().isEmpty()).filter(this::isBack);
-        return revocationOverrun()
-                .or(() -> Promotion.overtaken(state, seen, change))
+        var back = primaryToFence().filter(_ -> change.restored().isEmpty()).filter(this::servesAgain);
+        return syncSetChange()
+                .or(() -> Promotion.overtaken(state, observations, change))
                 .or(() -> back.map("%s accepts writes again and has not received the new epoch"::formatted))
-                .or(() -> replaced()
-                        .filter(this::hasLedOn)
+                .or(() -> primaryToFence()
+                        .filter(this::hasRenewedClaim)
                         .map("%s has restarted in the meantime and may have accepted writes"::formatted))
-                .or(() -> found().outrun())
-                .or(() -> failure.filter(_ -> !Promotion.outlastsItsTimeout(state, seen, change)))
-                .map(this::abandon)
+                .or(() -> recovered().whyCandidateIsBehind())
+                .or(() -> failure.filter(_ -> !Promotion.outlastsItsTimeout(state, observations, change)))
+                .map(this::abort)
                 .orElseGet(Reaction::none);
     }
 
     @Override
     public Instant deadline() {
-        return candidate.promotionDeadline(CandidateProgress.later(begunAt(), candidate.phaseStart()));
+        return candidate.promotionDeadline(CandidateProgress.later(promotableFrom(), candidate.phaseStart()));
     }
 
     @Override
-    public boolean mayBeTold() {
-        return found().isDue();
+    public boolean maySendAssignments() {
+        return recovered().mayBeTold();
     }
 
     /**
      * Whether {@code id} is the primary to be replaced, holds the leader key, and has not reported since it was lost.
      * It may be back and accept writes that the candidate lacks. It reports that on reconnecting, and the failover is
-     * then aborted ({@link #isBack}).
+     * then aborted ({@link #servesAgain}).
      */
-    boolean isToBeHeardFirst(InstanceId id) {
-        return replaced()
+    boolean awaitsOldPrimaryReport(InstanceId id) {
+        return primaryToFence()
                 .filter(id::equals)
-                .filter(_ -> state.suspicion().isPresent() && seen.isHeldBy(id))
-                .map(seen::node)
-                .filter(node -> node.word().isEmpty())
+                .filter(_ -> state.suspicion().isPresent() && observations.isHeldBy(id))
+                .map(observations::node)
+                .filter(node -> node.currentReport().isEmpty())
                 .filter(node -> !node.isAttached()
                         || now.isBefore(node.contact()
                                 .since()
@@ -86,15 +86,15 @@ final class FailoverProgress implements ChangeProgress {
                 .isPresent();
     }
 
-    private FoundFailover found() {
-        return new FoundFailover(state, seen, timings, now, change, replaced());
+    private RecoveredFailover recovered() {
+        return new RecoveredFailover(state, observations, timings, now, change, primaryToFence());
     }
 
     /**
      * The old primary, if it has to be fenced: not if it is the candidate, nor if its synchronous standbys have
      * detached.
      */
-    private Optional<InstanceId> replaced() {
+    private Optional<InstanceId> primaryToFence() {
         return state.leader()
                 .map(Leadership::instance)
                 .filter(leader ->
@@ -105,12 +105,12 @@ final class FailoverProgress implements ChangeProgress {
      * Whether the suspected primary accepts writes under its lease again and has not received the new epoch. Its agent
      * restarts it in place if the decision takes too long to arrive.
      */
-    private boolean isBack(InstanceId leader) {
+    private boolean servesAgain(InstanceId leader) {
         return state.suspicion().isPresent()
-                && seen.isHeldBy(leader)
-                && !Room.isSpent(seen.node(leader))
-                && seen.node(leader)
-                        .word()
+                && observations.isHeldBy(leader)
+                && !FreeSpace.isExhausted(observations.node(leader))
+                && observations.node(leader)
+                        .currentReport()
                         .filter(word -> word.servesWrites() && word.accepted().isBefore(change.epoch()))
                         .isPresent();
     }
@@ -119,24 +119,24 @@ final class FailoverProgress implements ChangeProgress {
      * Whether the suspected primary has renewed its claim in etcd after the candidate was chosen by its last WAL
      * position, and reports neither a stopped server nor the new epoch.
      */
-    private boolean hasLedOn(InstanceId leader) {
-        var isSaid = change.affirmedAt()
-                .flatMap(then -> seen.affirmedAt().filter(last -> !last.equals(then)))
-                .filter(_ -> seen.recordedEpoch().isBefore(change.epoch()))
+    private boolean hasRenewedClaim(InstanceId leader) {
+        var isRenewed = change.affirmedAt()
+                .flatMap(then -> observations.affirmedAt().filter(last -> !last.equals(then)))
+                .filter(_ -> observations.recordedEpoch().isBefore(change.epoch()))
                 // The claim may be that of the candidate itself, from an aborted attempt.
-                .filter(_ -> !seen.isHeldBy(change.to()))
+                .filter(_ -> !observations.isHeldBy(change.to()))
                 .isPresent();
-        return isSaid
+        return isRenewed
                 && state.suspicion().isPresent()
-                && seen.node(leader)
-                        .word()
+                && observations.node(leader)
+                        .currentReport()
                         .filter(word ->
                                 word.postgres().isStopped() || !word.accepted().isBefore(change.epoch()))
                         .isEmpty();
     }
 
     /** After a restore a healthy primary has to shut down first, with its shutdown checkpoint. */
-    private Instant begunAt() {
+    private Instant promotableFrom() {
         return change.restored().isPresent() ? change.startedAt().plus(timings.demotion()) : change.startedAt();
     }
 
@@ -144,15 +144,15 @@ final class FailoverProgress implements ChangeProgress {
      * If the synchronous set in etcd has changed since the standbys were counted, the candidate can no longer acquire
      * the leader key.
      */
-    private Optional<String> revocationOverrun() {
+    private Optional<String> syncSetChange() {
         return change.revokedAt()
-                .filter(_ -> !seen.isHeldBy(change.to()))
-                .flatMap(basis -> seen.key().standbys().filter(stored -> stored.revision() != basis))
+                .filter(_ -> !observations.isHeldBy(change.to()))
+                .flatMap(basis -> observations.key().standbys().filter(stored -> stored.revision() != basis))
                 .filter(stored -> !stored.record().epoch().equals(change.epoch()))
                 .map(_ -> "the synchronous standby set in etcd changed after the standbys were detached");
     }
 
-    private Reaction abandon(String why) {
-        return Reaction.of(Endings.abandoned(change, why, now).orElseThrow());
+    private Reaction abort(String why) {
+        return Reaction.of(OperationEndings.aborted(change, why, now).orElseThrow());
     }
 }

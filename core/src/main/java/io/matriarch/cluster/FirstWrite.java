@@ -26,16 +26,16 @@ final class FirstWrite {
 
     /** The event for a candidate that has been promoted. */
     static ClusterEvent promoted(
-            ClusterState state, Observations seen, LeadershipChange.Failover failover, Timeline timeline, Instant now) {
-        return state.isStandby() || isAcknowledged(seen, failover)
+            ClusterState state, Observations observations, LeadershipChange.Failover failover, Timeline timeline, Instant now) {
+        return state.isStandby() || isAcknowledged(observations, failover)
                 ? completed(failover, timeline, now)
                 : new LeaderPromoted(failover.operation(), failover.epoch(), failover.to(), timeline, now);
     }
 
     /** The end of the failover that promoted {@code leader}, once a write has been acknowledged. */
-    static Optional<ClusterEvent> completion(Leadership leader, Observations seen, Instant now) {
+    static Optional<ClusterEvent> completion(Leadership leader, Observations observations, Instant now) {
         return leader.unfinished().orElse(null) instanceof LeadershipChange.Failover failover
-                        && isAcknowledged(seen, failover)
+                        && isAcknowledged(observations, failover)
                 ? Optional.of(completed(failover, leader.timeline(), now))
                 : Optional.empty();
     }
@@ -58,9 +58,9 @@ final class FirstWrite {
                 .orElse(events);
     }
 
-    private static boolean isAcknowledged(Observations seen, LeadershipChange.Failover failover) {
-        return seen.node(failover.to())
-                .word()
+    private static boolean isAcknowledged(Observations observations, LeadershipChange.Failover failover) {
+        return observations.node(failover.to())
+                .currentReport()
                 .filter(AgentReport::servesWrites)
                 .filter(report -> report.heldEpoch().equals(Optional.of(failover.epoch())))
                 .filter(report -> report.awaitsFirstWrite().isEmpty()

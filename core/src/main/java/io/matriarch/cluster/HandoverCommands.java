@@ -48,7 +48,7 @@ public final class HandoverCommands {
         }
         var pause = state.handsOff().isPresent()
                 ? new Decision.Accepted(Optional.empty(), List.of())
-                : Pausing.pause(state, new ClusterCommand.Pause(Optional.of(true)), now);
+                : PauseDecider.pause(state, new ClusterCommand.Pause(Optional.of(true)), now);
         return pause instanceof Decision.Accepted(var _, var events)
                 ? started(events, ids.next(), HandoverOperation.kindOf(command), HandoverStep.SUSPEND, now)
                 : pause;

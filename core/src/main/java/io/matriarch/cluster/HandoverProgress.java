@@ -74,14 +74,14 @@ public final class HandoverProgress {
 
     private final ClusterState state;
     private final Handover handover;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
 
     /** Only for a state with a handover. */
-    public HandoverProgress(ClusterState state, Observations seen, Instant now) {
+    public HandoverProgress(ClusterState state, Observations observations, Instant now) {
         this.state = state;
         this.handover = state.handover().orElseThrow();
-        this.seen = seen;
+        this.observations = observations;
         this.now = now;
     }
 
@@ -95,7 +95,7 @@ public final class HandoverProgress {
             case STOP_AGENTS, RESTORE_PATRONI, START_PATRONI, RESUME_PATRONI -> new Next.Perform();
             // The new epoch has to be above the one in etcd.
             case VERIFY ->
-                seen.key() instanceof LeaderKey.Unknown(var why)
+                observations.key() instanceof LeaderKey.Unknown(var why)
                         ? new Next.Persist(withoutEtcd("etcd is unreachable: " + why))
                         : new Next.Perform();
             case START_STANDBY_AGENTS -> await(standbys().map(InstanceState::id), this::whyNotStandby);
@@ -154,7 +154,7 @@ public final class HandoverProgress {
 
     /** A standby needs its former slot until it streams from its new one. */
     private boolean hasRecovered() {
-        return ClusterCondition.isCalm(state)
+        return ClusterCondition.hasStablePrimary(state)
                 && (state.isStandby()
                         ? whyNotPrimary(primary()).isEmpty()
                         : context().primaryServes())
@@ -166,7 +166,7 @@ public final class HandoverProgress {
     }
 
     private DecisionContext context() {
-        return DecisionContext.preview(state, seen, now);
+        return DecisionContext.preview(state, observations, now);
     }
 
     private HandoverRecovery recovery() {
@@ -186,8 +186,8 @@ public final class HandoverProgress {
     }
 
     private List<ClusterEvent> waiting(String why) {
-        var isNews = handover.problem().filter(known -> known.endsWith(why)).isEmpty();
-        return isNews && !now.isBefore(handover.since().plus(QUIET)) ? problem(why) : List.of();
+        var isUnrecorded = handover.problem().filter(known -> known.endsWith(why)).isEmpty();
+        return isUnrecorded && !now.isBefore(handover.since().plus(QUIET)) ? problem(why) : List.of();
     }
 
     /** An undo keeps its own reason in front. */
@@ -243,12 +243,12 @@ public final class HandoverProgress {
     }
 
     private ClusterEvent adopted(Outcome.Found found) {
-        var epoch = seen.nextAfter(state.epoch());
+        var epoch = observations.nextAfter(state.epoch());
         var others = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(found.primary()))
                 .toList();
         var synchronous = others.stream()
-                .filter(other -> other.spec().mayAcknowledge())
+                .filter(other -> other.spec().mayBeSynchronous())
                 .filter(other -> other.spec()
                         .patroni()
                         .replicatefrom()
@@ -281,14 +281,14 @@ public final class HandoverProgress {
     private Optional<String> whyNotStandby(InstanceId id) {
         // One that has stopped is started when it is moved.
         var isStopped =
-                seen.node(id).postgres().filter(PostgresReport::isStopped).isPresent();
-        return unless(id, isStopped || seen.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
+                observations.node(id).postgres().filter(PostgresReport::isStopped).isPresent();
+        return unless(id, isStopped || observations.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
     }
 
     private Optional<String> whyNotPrimary(InstanceId id) {
-        var serves = seen.node(id)
-                .word()
-                .filter(report -> state.isStandby() ? report.holdsAsStandby() : report.servesWrites())
+        var serves = observations.node(id)
+                .currentReport()
+                .filter(report -> state.isStandby() ? report.holdsKeyAsStandby() : report.servesWrites())
                 .isPresent();
         return unless(id, serves, "it is not a primary that holds the leader key");
     }
@@ -297,13 +297,13 @@ public final class HandoverProgress {
     private Optional<String> whyNotMoved(InstanceId id) {
         var isDelayed =
                 state.instance(id).flatMap(instance -> instance.spec().delay()).isPresent();
-        var streams = isDelayed || Streaming.isConfirmed(state, seen, id);
+        var streams = isDelayed || Streaming.isConfirmed(state, observations, id);
         return unless(id, isConfigured(id) && streams, "it is not streaming under its new name");
     }
 
     private Optional<String> whyNotManaged(InstanceId id) {
         var isSettled = state.standbys().isEmpty()
-                || seen.standbysOf(state.epoch())
+                || observations.standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
         return whyNotPrimary(id)
@@ -312,12 +312,12 @@ public final class HandoverProgress {
     }
 
     private Optional<String> whyNotSuspended(InstanceId id) {
-        return unless(id, hasHandsOff(seen.node(id)), "its agent is still working on the server");
+        return unless(id, hasHandsOff(observations.node(id)), "its agent is still working on the server");
     }
 
     private boolean isConfigured(InstanceId id) {
-        return !hasHandsOff(seen.node(id))
-                && seen.node(id)
+        return !hasHandsOff(observations.node(id))
+                && observations.node(id)
                         .postgres()
                         .flatMap(PostgresReport::parameters)
                         .filter(parameters -> parameters.isOf(state.settingsOf(id))
@@ -326,14 +326,14 @@ public final class HandoverProgress {
     }
 
     private static boolean hasHandsOff(NodeView node) {
-        return node.word()
+        return node.currentReport()
                 .filter(report -> Condition.in(report).stream().anyMatch(one -> one.is(Condition.Code.HANDS_OFF)))
                 .isPresent();
     }
 
     /** The obstacle that the agent or its connection reports, or else {@code otherwise}. */
     private Optional<String> unless(InstanceId id, boolean done, String otherwise) {
-        var node = seen.node(id);
+        var node = observations.node(id);
         if (node.contact() instanceof Contact.Detached detached) {
             return Optional.of("its agent is unreachable: " + detached.why());
         }
@@ -343,7 +343,7 @@ public final class HandoverProgress {
         }
         return done
                 ? Optional.empty()
-                : node.word().flatMap(AgentReport::obstacle).or(() -> Optional.of(otherwise));
+                : node.currentReport().flatMap(AgentReport::obstacle).or(() -> Optional.of(otherwise));
     }
 
     private InstanceId primary() {

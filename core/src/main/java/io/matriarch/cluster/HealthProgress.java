@@ -4,7 +4,7 @@ import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -26,21 +26,21 @@ final class HealthProgress {
 
     private HealthProgress() {}
 
-    static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
+    static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            Relief.space(seen.node(instance.id()))
+            DiskFullSwitchover.space(observations.node(instance.id()))
                     .ifPresent(space -> space.steps().stream()
                             .filter(step -> instance.lastDiskStep()
                                     .map(step.at()::isAfter)
                                     .orElse(true))
                             .forEach(step -> events.add(new DiskStageReached(instance.id(), step, now))));
-            seen.node(instance.id())
-                    .word()
-                    .filter(report -> hasLasted(seen.node(instance.id()), wait(state, report), now))
+            observations.node(instance.id())
+                    .currentReport()
+                    .filter(report -> hasLasted(observations.node(instance.id()), wait(state, report), now))
                     .filter(report -> !isRecorded(report, instance))
-                    .map(HealthProgress::ailment)
-                    .ifPresent(ailment -> events.add(new InstanceHealthChanged(instance.id(), ailment, now)));
+                    .map(HealthProgress::condition)
+                    .ifPresent(condition -> events.add(new InstanceHealthChanged(instance.id(), condition, now)));
         }
         return events;
     }
@@ -55,7 +55,7 @@ final class HealthProgress {
         }
         var tolerance = Timings.of(state.settings()).tolerance();
         return report.ailment()
-                .map(ailment -> switch (ailment) {
+                .map(condition -> switch (condition) {
                     case COMMITS_WAIT, COMMITS_HELD -> tolerance;
                     case LAG_ON_RECORD -> LASTING_LAG;
                     case COMMITS_HANG,
@@ -83,12 +83,12 @@ final class HealthProgress {
             return damage(report).equals(instance.ailment());
         }
         return report.ailment()
-                .map(ailment -> instance.ailment().filter(ailment::isRecordedAs).isPresent())
+                .map(condition -> instance.ailment().filter(condition::isRecordedAs).isPresent())
                 .orElseGet(instance.ailment()::isEmpty);
     }
 
-    private static Optional<String> ailment(AgentReport report) {
-        return damage(report).or(() -> report.ailment().map(Ailment::words));
+    private static Optional<String> condition(AgentReport report) {
+        return damage(report).or(() -> report.ailment().map(HealthCondition::words));
     }
 
     private static Optional<String> damage(AgentReport report) {

@@ -3,14 +3,14 @@ package io.matriarch.cluster;
 import io.matriarch.cluster.ClusterView.Row;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.cluster.internal.common.Versions;
-import io.matriarch.cluster.internal.journal.AdoptionProgress;
+import io.matriarch.cluster.internal.journal.JournalRecovery;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -26,7 +26,7 @@ import io.matriarch.protocol.internal.catalog.CatalogReport;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.internal.host.HostWork;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.report.FrozenPrimary;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -47,23 +47,23 @@ final class InstanceRows {
 
     private InstanceRows() {}
 
-    static List<Row> of(ClusterState state, Observations seen) {
-        var lastReportAt = seen.nodes().values().stream()
+    static List<Row> of(ClusterState state, Observations observations) {
+        var lastReportAt = observations.nodes().values().stream()
                 .flatMap(node -> node.reportedAt().stream())
                 .max(Comparator.naturalOrder());
-        var obstacle = AdoptionProgress.obstacle(state, seen, lastReportAt.orElse(seen.startedAt()));
+        var obstacle = JournalRecovery.obstacle(state, observations, lastReportAt.orElse(observations.startedAt()));
         return state.instances().values().stream()
-                .map(instance -> row(state, seen, instance))
+                .map(instance -> row(state, observations, instance))
                 .map(row ->
-                        obstacle.map(why -> unmanaged(state, seen, row, why)).orElse(row))
+                        obstacle.map(why -> unmanaged(state, observations, row, why)).orElse(row))
                 .toList();
     }
 
     /** The journal's primary may be outdated, so the role follows the leader key. */
-    private static Row unmanaged(ClusterState state, Observations seen, Row row, String why) {
-        var isAttached = seen.node(row.instance()).isAttached();
+    private static Row unmanaged(ClusterState state, Observations observations, Row row, String why) {
+        var isAttached = observations.node(row.instance()).isAttached();
         return row.with()
-                .role(role(state, seen.isHeldBy(row.instance())))
+                .role(role(state, observations.isHeldBy(row.instance())))
                 .state(isAttached ? "unmanaged" : row.state())
                 .lagBytes(Optional.empty())
                 .note(Optional.of(
@@ -72,40 +72,40 @@ final class InstanceRows {
     }
 
     /** How each running server has applied the declared parameters. */
-    static SortedMap<InstanceId, ParameterReport> parameters(ClusterState state, Observations seen) {
+    static SortedMap<InstanceId, ParameterReport> parameters(ClusterState state, Observations observations) {
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> seen.node(id)
-                        .word()
+                .forEach(id -> observations.node(id)
+                        .currentReport()
                         .map(AgentReport::postgres)
                         .flatMap(PostgresReport::parameters)
                         .ifPresent(report -> parameters.put(id, report)));
         return parameters;
     }
 
-    private static Row row(ClusterState state, Observations seen, InstanceState instance) {
-        var node = seen.node(instance.id());
+    private static Row row(ClusterState state, Observations observations, InstanceState instance) {
+        var node = observations.node(instance.id());
         var leads = state.isLedBy(instance.id());
         return new Row(
                 instance.id(),
                 instance.spec().address(),
                 state.settings().port(),
                 role(state, leads || isToBeFirstLeader(state, instance)),
-                word(state, seen, instance, node),
+                stateName(state, observations, instance, node),
                 node.postgres().flatMap(PostgresReport::timeline),
-                leads ? Optional.of(0L) : lag(state, seen, node),
+                leads ? Optional.of(0L) : lag(state, observations, node),
                 node.report().map(AgentReport::accepted).orElse(Epoch.NONE),
                 Optional.of(Stream.of(
                                         state.paused() && leads ? "paused: automatic failover is suspended" : "",
-                                        leads ? withoutStandby(state, seen) : "",
+                                        leads ? withoutStandby(state, observations) : "",
                                         instance.hostOrNone()
                                                 .work()
                                                 .filter(work -> work.phase() != HostWork.Phase.ENDED)
                                                 .map(HostWork::words)
                                                 .orElse(""),
-                                        new Standing(state, instance).finding().orElse(""),
-                                        Relief.space(node)
+                                        new HostEligibility(state, instance).finding().orElse(""),
+                                        DiskFullSwitchover.space(node)
                                                         .filter(DiskReport::refusesWrites)
                                                         .isPresent()
                                                 ? "writes are refused"
@@ -117,11 +117,11 @@ final class InstanceRows {
                                         instance.spec().role() == DeclaredRole.PRIMARY
                                                 ? node.reportedAt()
                                                         .flatMap(
-                                                                at -> AdoptionProgress.beforeBootstrap(state, seen, at))
+                                                                at -> JournalRecovery.beforeBootstrap(state, observations, at))
                                                         .orElse("")
                                                 : "",
-                                        note(state, node).orElseGet(() -> calling(state, instance)),
-                                        leads ? withoutData(state, seen, node) : "")
+                                        note(state, node).orElseGet(() -> roleNote(state, instance)),
+                                        leads ? withoutData(state, observations, node) : "")
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
                         .filter(words -> !words.isEmpty()),
@@ -131,11 +131,11 @@ final class InstanceRows {
     }
 
     /** A primary without data does not come back, so waiting does not end a blocked failover. */
-    private static String withoutData(ClusterState state, Observations seen, NodeView leader) {
+    private static String withoutData(ClusterState state, Observations observations, NodeView leader) {
         var isAlone = state.instances().values().stream()
                 .allMatch(other -> state.isLedBy(other.id())
                         || other.membership() == Membership.EXPECTED
-                        || hasNoData(seen.node(other.id())));
+                        || hasNoData(observations.node(other.id())));
         return state.standstill()
                 .filter(_ -> hasNoData(leader) && !state.isStandby())
                 .map(blocked -> isAlone
@@ -146,17 +146,17 @@ final class InstanceRows {
     }
 
     private static boolean hasNoData(NodeView node) {
-        return node.word()
+        return node.currentReport()
                 .filter(report -> report.postgres().state() == PostgresReport.ServerState.ABSENT)
                 .isPresent();
     }
 
     /** By the record in etcd, because that is what a failover goes by. */
-    private static String withoutStandby(ClusterState state, Observations seen) {
+    private static String withoutStandby(ClusterState state, Observations observations) {
         if (!state.isQuorum() || SyncPolicy.of(state.settings()).strict()) {
             return "";
         }
-        return seen.key()
+        return observations.key()
                 .standbys()
                 .map(StoredStandbys::record)
                 .filter(record -> record.inForce().contains(StandbySet.NONE))
@@ -173,7 +173,7 @@ final class InstanceRows {
     }
 
     /** The note of a healthy instance with a special role. */
-    private static String calling(ClusterState state, InstanceState instance) {
+    private static String roleNote(ClusterState state, InstanceState instance) {
         var words = new ArrayList<String>();
         state.upstream()
                 .filter(_ -> state.isLedBy(instance.id()))
@@ -202,11 +202,11 @@ final class InstanceRows {
                         .isPresent();
     }
 
-    private static String word(ClusterState state, Observations seen, InstanceState instance, NodeView node) {
+    private static String stateName(ClusterState state, Observations observations, InstanceState instance, NodeView node) {
         if (!node.isAttached()) {
             return node.report().isPresent() ? "unreachable" : "connecting";
         }
-        if (Streaming.isConfirmed(state, seen, instance.id()) || followsUpstream(state, instance.id(), node)) {
+        if (Streaming.isConfirmed(state, observations, instance.id()) || followsUpstream(state, instance.id(), node)) {
             return "streaming";
         }
         // A running primary counts as ready, which it is only once the bootstrap is recorded.
@@ -216,10 +216,10 @@ final class InstanceRows {
                         .isPresent()) {
             return "starting";
         }
-        if (StandbyCondition.isInArchiveRecovery(state, seen, instance)) {
+        if (StandbyCondition.isInArchiveRecovery(state, observations, instance)) {
             return "in archive recovery";
         }
-        if (StandbyCondition.isCatchingUpLate(state, seen, instance)) {
+        if (StandbyCondition.isReplayingDelayed(state, observations, instance)) {
             return "delayed";
         }
         return node.postgres()
@@ -227,9 +227,9 @@ final class InstanceRows {
                 .orElse("attached");
     }
 
-    private static Optional<Long> lag(ClusterState state, Observations seen, NodeView node) {
+    private static Optional<Long> lag(ClusterState state, Observations observations, NodeView node) {
         Optional<Lsn> end =
-                state.leader().flatMap(leader -> seen.node(leader.instance()).position());
+                state.leader().flatMap(leader -> observations.node(leader.instance()).position());
         return end.flatMap(lsn -> node.position().map(lsn::bytesAheadOf));
     }
 
@@ -252,25 +252,25 @@ final class InstanceRows {
     private static Optional<String> note(ClusterState state, NodeView node) {
         var beingBuilt = isBeingBuilt(state, node);
         var activity = node.report().flatMap(AgentReport::activity).map(AgentReport.Activity::sentence);
-        var ailment = storage(state, node)
+        var condition = storage(state, node)
                 .or(() -> node.report()
                         .flatMap(AgentReport::ailment)
-                        .filter(found -> !beingBuilt || found != AgentReport.Ailment.LAG_ON_RECORD)
-                        .map(AgentReport.Ailment::words));
+                        .filter(found -> !beingBuilt || found != AgentReport.HealthCondition.LAG_ON_RECORD)
+                        .map(AgentReport.HealthCondition::words));
         var error = node.report()
                 .filter(report -> report.postgres().state() == PostgresReport.ServerState.UNKNOWN
                         || report.postgres().state() == PostgresReport.ServerState.STARTING)
                 .flatMap(FrozenPrimary::failure)
                 .map("PostgreSQL: %s"::formatted);
         var obstacle =
-                ailment.or(() -> node.report().flatMap(AgentReport::obstacle)).or(() -> error);
+                condition.or(() -> node.report().flatMap(AgentReport::obstacle)).or(() -> error);
         return switch (node.contact()) {
             case io.matriarch.failover.Contact.Attached _ -> {
-                var troubles = troubles(node);
+                var problems = problems(node);
                 yield obstacle.map(what ->
-                                troubles.map(others -> what + "; " + others).orElse(what))
+                                problems.map(others -> what + "; " + others).orElse(what))
                         .or(() -> activity)
-                        .or(() -> troubles);
+                        .or(() -> problems);
             }
             case io.matriarch.failover.Contact.Detached gone ->
                 Optional.of(node.step()
@@ -296,37 +296,37 @@ final class InstanceRows {
     }
 
     /** Problems of a healthy server's sidecars, archive or parameters. */
-    private static Optional<String> troubles(NodeView node) {
-        var troubles = new ArrayList<>(messages(node, false));
+    private static Optional<String> problems(NodeView node) {
+        var problems = new ArrayList<>(messages(node, false));
         node.report()
                 .flatMap(AgentReport::archive)
                 .flatMap(ArchiveReport::trouble)
-                .ifPresent(troubles::add);
+                .ifPresent(problems::add);
         var archive = node.storage().integrityOrNone().archive();
         archive.ifPresent(health -> {
             health.gaps().stream()
                     .filter(ArchiveHealth.Gap::open)
                     .map(ArchiveHealth.Gap::sentence)
-                    .forEach(troubles::add);
-            health.damageSentence().ifPresent(troubles::add);
+                    .forEach(problems::add);
+            health.damageSentence().ifPresent(problems::add);
         });
         node.report()
                 .flatMap(AgentReport::archive)
                 .flatMap(ArchiveReport::goesOnFrom)
                 .filter(_ -> archive.isEmpty())
                 .map("WAL before %s was removed without being archived: take a new backup"::formatted)
-                .ifPresent(troubles::add);
+                .ifPresent(problems::add);
         node.postgres()
                 .flatMap(PostgresReport::parameters)
                 .map(ParameterReport::sentences)
-                .ifPresent(troubles::addAll);
+                .ifPresent(problems::addAll);
         node.postgres()
                 .flatMap(PostgresReport::parameters)
                 .flatMap(ParameterReport::contents)
-                .flatMap(ContentsReport::catalog)
+                .flatMap(DatabaseObjectsReport::catalog)
                 .flatMap(CatalogReport::note)
-                .ifPresent(troubles::add);
-        return troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles));
+                .ifPresent(problems::add);
+        return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
     }
 
     private static List<String> messages(NodeView node, boolean advice) {

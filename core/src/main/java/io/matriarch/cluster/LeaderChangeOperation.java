@@ -6,7 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.command.Promotion;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.cluster.LeadershipChange;
@@ -78,7 +78,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
     }
 
     private Instant deadline() {
-        return ChangeProgress.of(context.state(), context.seen(), context.now(), change).deadline();
+        return ChangeProgress.of(context.state(), context.observations(), context.now(), change).deadline();
     }
 
     private Progress phase(String name, String waitsFor) {
@@ -88,7 +88,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
                 waitsFor,
                 deadline(),
                 change instanceof LeadershipChange.Failover failover
-                                && Promotion.outlastsItsTimeout(context.state(), context.seen(), failover)
+                                && Promotion.outlastsItsTimeout(context.state(), context.observations(), failover)
                         ? Progress.OVERDUE
                         : "it is aborted unless it makes progress, and a primary is chosen again");
     }
@@ -96,7 +96,7 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
     @Override
     public Optional<Ending> abort() {
         return change instanceof LeadershipChange.Switchover switchover && switchover.isBeingPrepared()
-                ? Endings.abandoned(change, Ending.BY_OPERATOR, context.now())
+                ? OperationEndings.aborted(change, Ending.BY_OPERATOR, context.now())
                         .map(event -> Ending.atOnce(Ending.NOTHING, event))
                 : Optional.empty();
     }
@@ -109,14 +109,14 @@ record LeaderChangeOperation(DecisionContext context, LeadershipChange change) i
     public Optional<Ending> force() {
         if (change instanceof LeadershipChange.Bootstrap) {
             return Optional.of(
-                    Endings.removalKeepingData(context, "the cluster's registration; its files stay on the hosts"));
+                    OperationEndings.removalKeepingData(context, "the cluster's registration; its files stay on the hosts"));
         }
-        return Endings.abandoned(change, Ending.BY_OPERATOR, context.now())
-                .filter(_ -> abort().isEmpty() && context.seen().recordedEpoch().isBefore(change.epoch()))
+        return OperationEndings.aborted(change, Ending.BY_OPERATOR, context.now())
+                .filter(_ -> abort().isEmpty() && context.observations().recordedEpoch().isBefore(change.epoch()))
                 .map(event -> withoutPrimary(event)
                         .orElseGet(() -> Ending.atOnce(
                                 "this attempt; there may be no writes until a primary is chosen again"
-                                        + Endings.left(change),
+                                        + OperationEndings.sideEffects(change),
                                 event)));
     }
 

@@ -52,35 +52,35 @@ public record LiveInputs(
         return reported.map(all -> all.get(id)).orElse(List.of());
     }
 
-    public static LiveInputs of(ClusterState state, Observations seen, Instant now, Optional<Refusal> refusal) {
+    public static LiveInputs of(ClusterState state, Observations observations, Instant now, Optional<Refusal> refusal) {
         var disks = new TreeMap<InstanceId, DiskReport>();
-        state.instances().keySet().forEach(id -> Relief.space(seen.node(id)).ifPresent(space -> disks.put(id, space)));
+        state.instances().keySet().forEach(id -> DiskFullSwitchover.space(observations.node(id)).ifPresent(space -> disks.put(id, space)));
         var clients = new TreeMap<InstanceId, ClientsReport>();
-        seen.nodes()
+        observations.nodes()
                 .forEach((id, node) ->
-                        node.word().flatMap(AgentReport::clients).ifPresent(report -> clients.put(id, report)));
+                        node.currentReport().flatMap(AgentReport::clients).ifPresent(report -> clients.put(id, report)));
         var ages = new TreeMap<InstanceId, HostAge>();
-        seen.nodes().forEach((id, node) -> HostAge.of(node).ifPresent(age -> ages.put(id, age)));
+        observations.nodes().forEach((id, node) -> HostAge.of(node).ifPresent(age -> ages.put(id, age)));
         var reported = new TreeMap<InstanceId, List<Condition>>();
-        seen.nodes()
-                .forEach((id, node) -> node.word()
+        observations.nodes()
+                .forEach((id, node) -> node.currentReport()
                         .map(Condition::in)
                         .filter(all -> !all.isEmpty())
                         .ifPresent(all -> reported.put(id, all)));
         return new LiveInputs(
                 now,
-                RecordedObservations.of(state, seen, true),
+                RecordedObservations.of(state, observations, true),
                 state.leader()
-                        .flatMap(leader -> seen.node(leader.instance()).postgres())
+                        .flatMap(leader -> observations.node(leader.instance()).postgres())
                         .map(PostgresReport::standbys)
                         .orElse(List.of()),
                 refusal,
                 Optional.of(state.instances().keySet().stream()
-                        .flatMap(id -> seen.node(id).word().stream())
+                        .flatMap(id -> observations.node(id).currentReport().stream())
                         .flatMap(LiveInputs::faults)
                         .toList()),
                 Optional.of(disks),
-                SiteStatus.of(DecisionContext.preview(state, seen, now), ClusterDecider.RULES),
+                SiteStatus.of(DecisionContext.preview(state, observations, now), ClusterDecider.RULES),
                 Optional.of(clients),
                 Optional.of(ages),
                 Optional.of(reported));

@@ -7,8 +7,8 @@ import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
-import io.matriarch.cluster.internal.common.Endings;
-import io.matriarch.cluster.internal.journal.AdoptionProgress;
+import io.matriarch.cluster.internal.common.OperationEndings;
+import io.matriarch.cluster.internal.journal.JournalRecovery;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
@@ -27,7 +27,7 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
     static Stream<OutdatedJournalOperation> in(DecisionContext context) {
         return ClusterCondition.suspendsFailover(context.state())
                 ? Stream.empty()
-                : AdoptionProgress.obstacle(context.state(), context.seen(), context.now()).stream()
+                : JournalRecovery.obstacle(context.state(), context.observations(), context.now()).stream()
                         .map(why -> new OutdatedJournalOperation(context, why));
     }
 
@@ -58,7 +58,7 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
 
     @Override
     public Progress progress() {
-        var since = context.seen().startedAt();
+        var since = context.observations().startedAt();
         return new Progress(
                 "comparing",
                 since,
@@ -74,14 +74,14 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
 
     @Override
     public Optional<Ending> force() {
-        var running = context.members(id -> context.seen()
+        var running = context.members(id -> context.observations()
                 .node(id)
                 .postgres()
                 .filter(server -> !server.isStopped())
                 .isPresent());
         return running.isEmpty()
                 ? Optional.of(
-                        Endings.removalKeepingData(context, "the cluster's registration; its data stay on the hosts"))
+                        OperationEndings.removalKeepingData(context, "the cluster's registration; its data stay on the hosts"))
                 : Optional.empty();
     }
 
@@ -96,7 +96,7 @@ record OutdatedJournalOperation(DecisionContext context, String obstacle) implem
     @Override
     public Optional<Ending> answer(ClusterCommand command) {
         if (command instanceof ClusterCommand.Failover consent && consent.force()) {
-            return AdoptionProgress.force(context, consent) instanceof Decision.Accepted(var operation, var events)
+            return JournalRecovery.force(context, consent) instanceof Decision.Accepted(var operation, var events)
                     ? Optional.of(new Ending(operation, events, UNREACHABLE_COMMITS))
                     : Optional.empty();
         }

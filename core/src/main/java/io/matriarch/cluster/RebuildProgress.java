@@ -17,11 +17,11 @@ final class RebuildProgress {
 
     private RebuildProgress() {}
 
-    static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
+    static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            var reported = seen.node(instance.id())
-                    .word()
+            var reported = observations.node(instance.id())
+                    .currentReport()
                     .flatMap(AgentReport::storage)
                     .orElse(StorageReport.NONE)
                     .rebuilds();

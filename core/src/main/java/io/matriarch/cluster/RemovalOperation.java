@@ -6,7 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.Requested;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.cluster.Removal;
@@ -49,11 +49,11 @@ record RemovalOperation(DecisionContext context, Removal removal) implements Ope
 
     @Override
     public Progress progress() {
-        var unreachable = context.members(id -> !context.seen().node(id).isAttached());
+        var unreachable = context.members(id -> !context.observations().node(id).isAttached());
         var waitsFor = "every agent to stop PostgreSQL" + (removal.deleteData() ? " and delete its data" : "");
         var failures = context.state().instances().keySet().stream()
                 .flatMap(member -> context
-                        .seen()
+                        .observations()
                         .node(member)
                         .report()
                         .flatMap(report -> report.outcomeOf(id()))
@@ -72,7 +72,7 @@ record RemovalOperation(DecisionContext context, Removal removal) implements Ope
     @Override
     public Optional<Ending> abort() {
         return removal.deleteData()
-                ? Optional.of(Endings.removalKeepingData(
+                ? Optional.of(OperationEndings.removalKeepingData(
                         context,
                         "nothing more; the cluster is removed, and data that are not deleted yet stay on the hosts"))
                 : Optional.empty();

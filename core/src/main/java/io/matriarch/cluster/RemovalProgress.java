@@ -15,20 +15,20 @@ final class RemovalProgress {
 
     private RemovalProgress() {}
 
-    static Reaction react(ClusterState state, Observations seen, Instant now) {
+    static Reaction react(ClusterState state, Observations observations, Instant now) {
         var removal = state.removal().orElseThrow();
-        if (JournalGap.needsInventory(state, seen)) {
+        if (JournalGap.needsInventory(state, observations)) {
             // Nothing is sent to the agents: what runs on these hosts may be a later cluster of the same name.
             return Reaction.of(new ClusterRemoved(removal.operation(), false, now));
         }
-        var done = state.instances().keySet().stream().allMatch(id -> isLetGo(removal, seen.node(id), now));
+        var done = state.instances().keySet().stream().allMatch(id -> mayBeRemoved(removal, observations.node(id), now));
         return done
                 ? Reaction.of(new ClusterRemoved(removal.operation(), removal.deleteData(), Optional.of(true), now))
                 : Reaction.none();
     }
 
     /** A deletion has to be confirmed by the agent. If the data stay, an unreachable instance is removed as it is. */
-    private static boolean isLetGo(Removal removal, NodeView node, Instant now) {
+    private static boolean mayBeRemoved(Removal removal, NodeView node, Instant now) {
         if (removal.deleteData()) {
             return node.report()
                     .flatMap(report -> report.outcomeOf(removal.operation()))
@@ -38,6 +38,6 @@ final class RemovalProgress {
         var unreachableForLong = !node.isAttached()
                 && node.contact().since().isBefore(now.minusSeconds(10))
                 && removal.startedAt().isBefore(now.minusSeconds(10));
-        return unreachableForLong || (node.isAttached() && LostHosts.isAtRest(node));
+        return unreachableForLong || (node.isAttached() && LostHosts.isStoppedWithoutKey(node));
     }
 }

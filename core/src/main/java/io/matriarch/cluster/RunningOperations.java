@@ -6,7 +6,7 @@ import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Exit;
 import io.matriarch.cluster.internal.OperationStatus;
 import io.matriarch.cluster.internal.Requested;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.etcd.EtcdMoveOperation;
 import io.matriarch.cluster.internal.handover.HandoverOperation;
 import io.matriarch.cluster.internal.host.HostOperation;
@@ -51,15 +51,15 @@ public final class RunningOperations {
 
     private RunningOperations() {}
 
-    public static List<OperationStatus> of(ClusterState state, Observations seen, Instant now) {
-        var context = DecisionContext.preview(state, seen, now);
+    public static List<OperationStatus> of(ClusterState state, Observations observations, Instant now) {
+        var context = DecisionContext.preview(state, observations, now);
         return in(context).stream().map(operation -> status(context, operation)).toList();
     }
 
     /** {@code now} counts only for a view without live inputs. */
     public static List<OperationStatus> of(ClusterView view, Instant now) {
         var context = view.context(now);
-        return of(context.state(), context.seen(), context.now());
+        return of(context.state(), context.observations(), context.now());
     }
 
     /** The operations that {@code abort} may mean. It is accepted only for exactly one. */
@@ -169,7 +169,7 @@ public final class RunningOperations {
         }
         var operation = meant.getFirst();
         return ending(context, operation, () -> operation.endedBy(abort))
-                .map(Endings::accepted)
+                .map(OperationEndings::accepted)
                 .orElseGet(
                         () -> new Decision.Refused(new Refusal.NotReady(cluster, whyNotAborted(context, operation))));
     }

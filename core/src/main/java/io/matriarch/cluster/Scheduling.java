@@ -32,7 +32,7 @@ record Scheduling(DecisionContext context, CommandDecider decider) {
     static final Duration GRACE = Duration.ofMinutes(15);
 
     private static final Duration HORIZON = Duration.ofDays(366);
-    private static final int MOST = 64;
+    private static final int MOST_SCHEDULES = 64;
 
     Decision decide(ClusterCommand.Maintain command) {
         var state = context.state();
@@ -64,8 +64,8 @@ record Scheduling(DecisionContext context, CommandDecider decider) {
         if (due.isAfter(now.plus(HORIZON))) {
             return Optional.of("%s is more than %d days ahead".formatted(due, HORIZON.toDays()));
         }
-        if (state.scheduled().size() >= MOST) {
-            return Optional.of("%s already has %d scheduled operations; cancel one".formatted(state.name(), MOST));
+        if (state.scheduled().size() >= MOST_SCHEDULES) {
+            return Optional.of("%s already has %d scheduled operations; cancel one".formatted(state.name(), MOST_SCHEDULES));
         }
         if (state.scheduled().stream()
                 .anyMatch(other -> other.what().equals(what) && other.due().equals(due))) {
@@ -75,7 +75,7 @@ record Scheduling(DecisionContext context, CommandDecider decider) {
             case Maintenance.Reload _ -> Optional.of("a reload cannot be scheduled");
             case Maintenance.Switchover(var from, var to) ->
                 to.filter(id -> from.equals(to)
-                                || !state.instance(id).orElseThrow().spec().mayLead())
+                                || !state.instance(id).orElseThrow().spec().mayBePromoted())
                         .map("%s is not eligible for promotion"::formatted);
             case Maintenance.Restart _, Maintenance.RollingRestart _ -> Optional.empty();
         };
@@ -132,7 +132,7 @@ record Scheduling(DecisionContext context, CommandDecider decider) {
                                 events.stream())
                         .toList();
             case Decision.Refused(var refusal) ->
-                mayPass(refusal) ? List.of() : skipped(schedule, refusal.sentence(), now);
+                isTemporary(refusal) ? List.of() : skipped(schedule, refusal.sentence(), now);
         };
     }
 
@@ -145,13 +145,13 @@ record Scheduling(DecisionContext context, CommandDecider decider) {
         return decider.refusal(context.asPreview(), Requested.DUE, _ -> true)
                 .or(() -> state.instances().values().stream()
                         .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
-                        .filter(instance -> !StandbyCondition.isInPlace(state, context.seen(), instance))
+                        .filter(instance -> !StandbyCondition.isAsDeclared(state, context.observations(), instance))
                         .findFirst()
                         .map(instance ->
                                 new Refusal.NotReady(state.name(), "%s is not streaming".formatted(instance.id()))));
     }
 
-    private static boolean mayPass(Refusal refusal) {
+    private static boolean isTemporary(Refusal refusal) {
         return refusal instanceof Refusal.Busy
                 || refusal instanceof Refusal.NotReady
                 || refusal instanceof Refusal.NoCandidate;

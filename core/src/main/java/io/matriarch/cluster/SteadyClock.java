@@ -12,18 +12,18 @@ import java.time.InstantSource;
  */
 public final class SteadyClock implements InstantSource {
 
-    private static final int OFF_BY_A = 10;
+    private static final int SLEW_DIVISOR = 10;
 
-    private final InstantSource below;
+    private final InstantSource wallClock;
     private final Ticker ticker;
     private Instant last;
     private long lastNanos;
 
     /** For one thread. */
-    public SteadyClock(InstantSource below, Ticker ticker) {
-        this.below = below;
+    public SteadyClock(InstantSource wallClock, Ticker ticker) {
+        this.wallClock = wallClock;
         this.ticker = ticker;
-        last = below.instant();
+        last = wallClock.instant();
         lastNanos = ticker.nanos();
     }
 
@@ -33,11 +33,11 @@ public final class SteadyClock implements InstantSource {
         var passed = nanos - lastNanos;
         lastNanos = nanos;
         last = last.plusNanos(passed);
-        var wall = below.instant();
+        var wall = wallClock.instant();
         if (!last.equals(wall)) {
             var wrongBy = Duration.between(last, wall);
             // Duration's own division uses BigDecimal, which is too slow for a call on each message.
-            var most = Duration.ofNanos(passed / OFF_BY_A);
+            var most = Duration.ofNanos(passed / SLEW_DIVISOR);
             last = wrongBy.abs().compareTo(most) <= 0
                     ? wall
                     : wrongBy.isNegative() ? last.minus(most) : last.plus(most);
@@ -47,8 +47,8 @@ public final class SteadyClock implements InstantSource {
 
     /** How far the wall clock is ahead. It is read twice, because the process can be paused within a reading. */
     public Duration gap() {
-        var first = Duration.between(instant(), below.instant());
-        var second = Duration.between(instant(), below.instant());
+        var first = Duration.between(instant(), wallClock.instant());
+        var second = Duration.between(instant(), wallClock.instant());
         return first.abs().compareTo(second.abs()) < 0 ? first : second;
     }
 
@@ -63,7 +63,7 @@ public final class SteadyClock implements InstantSource {
     }
 
     /** Advances the clock to {@code moment} if it is behind, even if another machine's clock gave that time. */
-    void isAfter(Instant moment) {
+    void advanceTo(Instant moment) {
         if (instant().isBefore(moment)) {
             last = moment;
         }

@@ -1,6 +1,6 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.CascadingReplication;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
@@ -23,25 +23,25 @@ public final class Streaming {
     private Streaming() {}
 
     /** Whether {@code instance} streams from the primary and the primary confirms it, by the last reports. */
-    public static boolean isConfirmed(ClusterState state, Observations seen, InstanceId instance) {
+    public static boolean isConfirmed(ClusterState state, Observations observations, InstanceId instance) {
         if (state.leader().isEmpty() || state.isLedBy(instance)) {
             return false;
         }
-        var leader = seen.node(state.leader().get().instance());
-        return isConfirmed(state, leader, instance, seen.node(instance))
-                || Relays.of(state, instance)
-                        .filter(relay -> isRelayed(state, leader, seen.node(relay.id()), instance, seen.node(instance)))
+        var leader = observations.node(state.leader().get().instance());
+        return isConfirmed(state, leader, instance, observations.node(instance))
+                || CascadingReplication.upstreamOf(state, instance)
+                        .filter(relay -> isCascaded(state, leader, observations.node(relay.id()), instance, observations.node(instance)))
                         .isPresent();
     }
 
     /** The same, by a recent report of {@code instance}. The last one of a host that has just been lost still says that it streams. */
-    static boolean isConfirmedNow(ClusterState state, Observations seen, InstanceId instance, Instant now) {
+    static boolean isConfirmedNow(ClusterState state, Observations observations, InstanceId instance, Instant now) {
         var recently = now.minus(Timings.of(state.settings()).silence().multipliedBy(2));
-        return isConfirmed(state, seen, instance) && seen.node(instance).reportedAfter(recently);
+        return isConfirmed(state, observations, instance) && observations.node(instance).reportedAfter(recently);
     }
 
     /** For a cascading standby: its upstream receives WAL on the primary's timeline, and confirms it. */
-    private static boolean isRelayed(
+    private static boolean isCascaded(
             ClusterState state, NodeView leader, NodeView relay, InstanceId instance, NodeView standby) {
         var timeline = leader.postgres().flatMap(PostgresReport::timeline);
         return receives(relay, timeline)

@@ -6,7 +6,7 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.Operation.Ending;
 import io.matriarch.cluster.internal.Operation.Progress;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.drain.Drain;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.access.ApiRole;
@@ -99,18 +99,18 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
 
     private String waitsFor() {
         var isRestored = task.kind() == TaskKind.RESTORE
-                && context.seen()
+                && context.observations()
                         .node(instance)
                         .report()
                         .flatMap(report -> report.outcomeOf(id()))
                         .isPresent();
-        return isRestored && context.seen().key() instanceof LeaderKey.Unknown(var why)
+        return isRestored && context.observations().key() instanceof LeaderKey.Unknown(var why)
                 ? "etcd, because %s needs the leader key to start on the restored data: %s".formatted(instance, why)
                 : "%s to finish the %s%s"
                         .formatted(
                                 instance,
                                 task.kind().word(),
-                                context.seen()
+                                context.observations()
                                         .node(instance)
                                         .report()
                                         .flatMap(AgentReport::activity)
@@ -133,14 +133,14 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
 
     /** An unreachable primary may be working. If it is not, the failover ends its task. */
     private boolean awaitsAgent() {
-        return !context.seen().node(instance).isAttached() && !context.state().isLedBy(instance);
+        return !context.observations().node(instance).isAttached() && !context.state().isLedBy(instance);
     }
 
     private Instant agentDeadline() {
         return context.deadline(
                 Collections.max(List.of(
                         task.startedAt(),
-                        context.seen().node(instance).contact().since())),
+                        context.observations().node(instance).contact().since())),
                 AGENT_TIMEOUT);
     }
 
@@ -169,7 +169,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
     private boolean commitsWait() {
         return context.state()
                 .leader()
-                .flatMap(leader -> context.seen().node(leader.instance()).word())
+                .flatMap(leader -> context.observations().node(leader.instance()).currentReport())
                 .filter(AgentReport::commitsWait)
                 .isPresent();
     }
@@ -189,7 +189,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
                 && state.change().isEmpty()) {
             return false;
         }
-        return context.seen()
+        return context.observations()
                 .standbysOf(state.leader().get().epoch())
                 .map(stored -> stored.record().inForce().stream()
                         .anyMatch(set -> set.standbys().contains(standby)))
@@ -210,9 +210,9 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
     /** Completes an overdue removal. The agent is retired, so the server must not be able to accept writes. */
     @Override
     public Optional<Ending> force() {
-        var isHarmless = context.seen()
+        var isHarmless = context.observations()
                 .node(instance)
-                .word()
+                .currentReport()
                 .filter(report ->
                         report.heldEpoch().isEmpty() && !report.postgres().mayBeWritable())
                 .isPresent();
@@ -234,7 +234,7 @@ record TaskOperation(DecisionContext context, InstanceId instance, InstanceTask 
     }
 
     private String left() {
-        return Endings.left(instance, task.kind(), false);
+        return OperationEndings.sideEffects(instance, task.kind(), false);
     }
 
     private ClusterEvent withdrawn(String why) {

@@ -2,7 +2,7 @@ package io.matriarch.cluster;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.RestoreProgress;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.failover.NodeView;
 import io.matriarch.failover.Observations;
@@ -24,14 +24,14 @@ final class TaskProgress {
     private TaskProgress() {}
 
     static List<ClusterEvent> events(
-            ClusterState state, Observations seen, Instant now, Predicate<InstanceTask> which) {
+            ClusterState state, Observations observations, Instant now, Predicate<InstanceTask> which) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (instance.task().filter(which).isPresent()) {
                 events.addAll(
                         instance.task().get().kind() == TaskKind.RESTORE
-                                ? RestoreProgress.events(state, seen, instance, now)
-                                : progress(instance, instance.task().get(), seen.node(instance.id()), now));
+                                ? RestoreProgress.events(state, observations, instance, now)
+                                : progress(instance, instance.task().get(), observations.node(instance.id()), now));
             }
         }
         return events;
@@ -57,7 +57,7 @@ final class TaskProgress {
             case RESTART, REINIT, BACKUP_FULL, BACKUP_DIFF, BACKUP_INCR, RESTORE, TAKE_OVER ->
                 onOutcome(instance, task, node, now);
             case REMOVE ->
-                isLetGo(node)
+                mayBeRemoved(node)
                         ? List.of(
                                 new InstanceTaskCompleted(task.operation(), instance.id(), now),
                                 new InstanceRemoved(instance.id(), false, now))
@@ -70,7 +70,7 @@ final class TaskProgress {
         return node.report()
                 .flatMap(report -> report.outcomeOf(task.operation()))
                 .<List<ClusterEvent>>map(outcome -> List.of(outcome.failure()
-                        .map(why -> Endings.failed(instance.id(), task, why, now))
+                        .map(why -> OperationEndings.failed(instance.id(), task, why, now))
                         .orElseGet(() -> new InstanceTaskCompleted(task.operation(), instance.id(), now))))
                 .orElse(List.of());
     }
@@ -80,7 +80,7 @@ final class TaskProgress {
         return node.report()
                 .flatMap(report -> report.outcomeOf(task.operation()))
                 .<List<ClusterEvent>>map(outcome -> outcome.failure().isPresent()
-                        ? List.of(Endings.failed(
+                        ? List.of(OperationEndings.failed(
                                 instance.id(), task, outcome.failure().get(), now))
                         : List.of(
                                 new InstanceTaskCompleted(task.operation(), instance.id(), now),
@@ -89,7 +89,7 @@ final class TaskProgress {
     }
 
     /** An unreachable instance is removed as it is: its data stay, and its slot is dropped with its membership. */
-    static boolean isLetGo(NodeView node) {
-        return !node.isAttached() || LostHosts.isAtRest(node);
+    static boolean mayBeRemoved(NodeView node) {
+        return !node.isAttached() || LostHosts.isStoppedWithoutKey(node);
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.cluster;
 
-import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.CascadingReplication;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.MajorUpgrade;
@@ -50,7 +50,7 @@ public final class UpgradeOrders {
         }
         // A standby goes on receiving WAL as it did, until it is held too.
         var upstream =
-                Relays.of(state, id).or(() -> state.instance(leader.instance())).orElseThrow();
+                CascadingReplication.upstreamOf(state, id).or(() -> state.instance(leader.instance())).orElseThrow();
         var follow = new Assignment.Follow(
                 state.epoch(),
                 leader.instance(),
@@ -62,7 +62,7 @@ public final class UpgradeOrders {
         return Optional.of(
                 state.isLedBy(upstream.id())
                         ? follow
-                        : follow.by(new Assignment.Relay(
+                        : follow.streamingFrom(new Assignment.Relay(
                                 upstream.id(), upstream.spec().address())));
     }
 

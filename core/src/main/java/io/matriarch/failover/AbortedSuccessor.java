@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** In quorum mode, a candidate that has acquired the leader key, and whose promotion the journal does not have. */
-record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen) {
+record AbortedSuccessor(ClusterState state, Leadership leader, Observations observations) {
 
     /**
      * Whether the old primary may be confirmed. A candidate that has acquired the key can be promoted at any time, however long it says that it
      * is not, until it and all others have accepted a later epoch. Only etcd knows whether there is one.
      */
     boolean isRuledOut() {
-        if (seen.key() instanceof LeaderKey.Unknown) {
+        if (observations.key() instanceof LeaderKey.Unknown) {
             return false;
         }
         return !mayHaveCommitted()
@@ -27,8 +27,8 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
     }
 
     private boolean hasAcceptedLaterEpoch(InstanceId member) {
-        return seen.node(member)
-                .word()
+        return observations.node(member)
+                .currentReport()
                 .filter(report -> epoch().isBefore(report.accepted())
                         && !report.postgres().mayBeWritable())
                 .isPresent();
@@ -41,7 +41,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
             // It was confirmed under this rule, and no other member has had the key since.
             return false;
         }
-        if (Confirmation.followsAbortedPromotion(state) && epoch().equals(leader.epoch())) {
+        if (PrimaryConfirmation.followsAbortedPromotion(state) && epoch().equals(leader.epoch())) {
             // By etcd, no member has had the key as a primary. The journal lacks the timelines that a standby cluster
             // has followed.
             var own = timeline(leader.instance()).orElse(leader.timeline());
@@ -66,7 +66,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
     }
 
     private Optional<String> lastHolder() {
-        return switch (seen.key()) {
+        return switch (observations.key()) {
             case LeaderKey.Held held -> Optional.of(held.holder());
             case LeaderKey.Absent absent -> absent.lastHolder();
             case LeaderKey.Unknown _ -> Optional.empty();
@@ -74,7 +74,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
     }
 
     private List<InstanceId> synchronousSet() {
-        return seen.standbysOf(epoch())
+        return observations.standbysOf(epoch())
                 .map(stored -> List.copyOf(stored.record().current().standbys()))
                 .orElse(List.of());
     }
@@ -82,14 +82,14 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
     /** A timeline from before the candidate stopped may not show its last commit yet. */
     private boolean hasReportedSince(InstanceId standby, InstanceId candidate) {
         return timeline(standby).isPresent()
-                && seen.node(candidate)
+                && observations.node(candidate)
                         .stoppedSince()
-                        .map(seen.node(standby)::reportedAfter)
-                        .orElseGet(seen.node(candidate)::isRunningStandby);
+                        .map(observations.node(standby)::reportedAfter)
+                        .orElseGet(observations.node(candidate)::isRunningStandby);
     }
 
     private Epoch epoch() {
-        return seen.recordedEpoch();
+        return observations.recordedEpoch();
     }
 
     private Stream<InstanceId> others() {
@@ -97,11 +97,11 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations seen
     }
 
     private Optional<Timeline> timeline(InstanceId member) {
-        return seen.node(member).postgres().flatMap(PostgresReport::timeline);
+        return observations.node(member).postgres().flatMap(PostgresReport::timeline);
     }
 
     private boolean isOnLaterTimeline(InstanceId member) {
-        return !seen.node(member).isOfAnotherSystem(state)
+        return !observations.node(member).isOfAnotherSystem(state)
                 && timeline(member)
                         .filter(own -> own.compareTo(leader.timeline()) > 0)
                         .isPresent();

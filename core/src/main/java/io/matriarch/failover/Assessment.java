@@ -60,8 +60,8 @@ public sealed interface Assessment {
      *
      * @param standbys its synchronous set, as etcd records it
      */
-    record Revoke(StoredStandbys standbys, String reason, List<Evidence> evidence) implements Assessment {
-        public Revoke {
+    record Detach(StoredStandbys standbys, String reason, List<Evidence> evidence) implements Assessment {
+        public Detach {
             evidence = List.copyOf(evidence);
         }
     }

@@ -28,20 +28,20 @@ final class AsyncFailover implements FailoverRule {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
-    private final Confirmation confirmation;
+    private final PrimaryConfirmation confirmation;
     private final SilentAgent agent;
 
-    AsyncFailover(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+    AsyncFailover(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.seen = seen;
+        this.observations = observations;
         this.timings = timings;
         this.now = now;
-        this.agent = new SilentAgent(state, leader, seen, timings, now);
-        this.confirmation = new Confirmation(state, leader, seen, timings, now);
+        this.agent = new SilentAgent(state, leader, observations, timings, now);
+        this.confirmation = new PrimaryConfirmation(state, leader, observations, timings, now);
     }
 
     /**
@@ -54,9 +54,9 @@ final class AsyncFailover implements FailoverRule {
         var tried = state.suspicion()
                 .filter(s -> s.restartOrdered() || s.isLastTried(leader.instance()))
                 .isPresent();
-        var damage = new WalTrust(state, seen).damage(leader.instance());
+        var damage = new WalTrust(state, observations).damage(leader.instance());
         var lost = hasNoData() || damage.isPresent();
-        if (WithoutEtcd.isEverybody(state, leader, seen)) {
+        if (FailsafeMode.isEtcdDownForAll(state, leader, observations)) {
             return tried || lost
                     ? waitForEtcd(evidence)
                     : restart("etcd is unreachable, so no standby can be promoted", evidence);
@@ -73,7 +73,7 @@ final class AsyncFailover implements FailoverRule {
         }
         var end = stopped.endOfWal();
         var complete = rank(stopped.seenAt(), end.orElse(lastKnownEnd()), 0, end.isPresent());
-        var best = complete.bestOfAll();
+        var best = complete.bestWithoutLastResorts();
         if (stopped.endOfWal().isPresent() && best.isPresent()) {
             return promote(
                     complete,
@@ -82,7 +82,7 @@ final class AsyncFailover implements FailoverRule {
                             .formatted(best.get().instance()),
                     evidence);
         }
-        if (isWorthWaitingForStandbys(stopped) || isWorthHearingAll()) {
+        if (awaitsStandbyPositions(stopped) || awaitsFirstReports()) {
             return wait(
                     ASKING,
                     "PostgreSQL on the primary stopped; waiting for the standbys to report their WAL positions",
@@ -90,13 +90,13 @@ final class AsyncFailover implements FailoverRule {
                     Need.FRESH_REPORTS);
         }
         if (!confirmation.isInCurrentEpoch()) {
-            if (Room.isSpent(seen.node(leader.instance()))
+            if (FreeSpace.isExhausted(observations.node(leader.instance()))
                     && promoteBest(
                                     evidence,
                                     stopped.seenAt(),
                                     "PostgreSQL on the primary stopped, and its disk is full")
                             instanceof Assessment.Promote failover
-                    && !Room.isSpent(seen.node(failover.candidate()))) {
+                    && !FreeSpace.isExhausted(observations.node(failover.candidate()))) {
                 return failover;
             }
             return confirmation.ofPrimary(evidence, complete, "it has more WAL than any eligible standby");
@@ -108,11 +108,11 @@ final class AsyncFailover implements FailoverRule {
      * A primary that cannot reach etcd may not get the leader key. So an orchestrator that has just started first waits
      * to learn whether a standby has all its WAL.
      */
-    private boolean isWorthHearingAll() {
-        return WithoutEtcd.isOnlyTheLeader(leader, seen)
-                && now.isBefore(seen.startedAt().plus(timings.silence()))
+    private boolean awaitsFirstReports() {
+        return FailsafeMode.isEtcdDownOnlyForPrimary(leader, observations)
+                && now.isBefore(observations.startedAt().plus(timings.silence()))
                 && state.instances().keySet().stream()
-                        .anyMatch(id -> seen.node(id).word().isEmpty());
+                        .anyMatch(id -> observations.node(id).currentReport().isEmpty());
     }
 
     private static Assessment restart(String why, List<Evidence> evidence) {
@@ -126,7 +126,7 @@ final class AsyncFailover implements FailoverRule {
 
     /** For example, its disk was replaced, is not mounted, or holds another cluster. */
     private boolean hasNoData() {
-        return seen.node(leader.instance())
+        return observations.node(leader.instance())
                 .postgres()
                 .filter(server -> server.state() == ServerState.ABSENT || isOfAnotherSystem(server))
                 .isPresent();
@@ -140,13 +140,13 @@ final class AsyncFailover implements FailoverRule {
     }
 
     /** Only direct standbys are waited for: a cascading one cannot get more WAL than its upstream. */
-    private boolean isWorthWaitingForStandbys(LeaderCondition.Stopped stopped) {
-        var patience = stopped.seenAt().plus(timings.evidenceWait());
+    private boolean awaitsStandbyPositions(LeaderCondition.Stopped stopped) {
+        var timeout = stopped.seenAt().plus(timings.evidenceWait());
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
-        return now.isBefore(patience)
+        return now.isBefore(timeout)
                 && state.instances().keySet().stream()
                         .filter(id -> !id.equals(leader.instance()))
-                        .map(seen::node)
+                        .map(observations::node)
                         .filter(NodeView::isAttached)
                         .filter(NodeView::isRunningStandby)
                         .anyMatch(node -> !node.reportedAfter(stopped.seenAt()) || node.streamsFrom(address));
@@ -158,9 +158,9 @@ final class AsyncFailover implements FailoverRule {
      */
     @Override
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
-        if (Confirmation.followsAbortedPromotion(state)
-                && hasNobodyElseLed()
-                && seen.node(leader.instance()).isRunningStandby()) {
+        if (PrimaryConfirmation.followsAbortedPromotion(state)
+                && hasNoOtherHeldKey()
+                && observations.node(leader.instance()).isRunningStandby()) {
             var others = rank(now.minus(timings.silence()), lastKnownEnd(), mayLackBytes(), false);
             if (!hasFailedToBePromoted() || others.best().isEmpty()) {
                 return confirmation.ofPrimary(evidence(unhealthy), others, "the last promotion was aborted");
@@ -168,7 +168,7 @@ final class AsyncFailover implements FailoverRule {
         }
         var overdue = overdue(unhealthy);
         if (overdue.isPresent()) {
-            return WithoutEtcd.isEverybody(state, leader, seen)
+            return FailsafeMode.isEtcdDownForAll(state, leader, observations)
                     ? waitForEtcd(evidence(unhealthy))
                     : promoteBest(evidence(unhealthy), now.minus(timings.silence()), overdue.get());
         }
@@ -185,9 +185,9 @@ final class AsyncFailover implements FailoverRule {
                 Need.LEADER_KEY);
     }
 
-    private boolean hasNobodyElseLed() {
-        return !(seen.key() instanceof LeaderKey.Unknown)
-                && (!leader.epoch().isBefore(seen.recordedEpoch()) || seen.isHeldBy(leader.instance()));
+    private boolean hasNoOtherHeldKey() {
+        return !(observations.key() instanceof LeaderKey.Unknown)
+                && (!leader.epoch().isBefore(observations.recordedEpoch()) || observations.isHeldBy(leader.instance()));
     }
 
     /**
@@ -196,16 +196,16 @@ final class AsyncFailover implements FailoverRule {
      */
     private Optional<String> overdue(LeaderCondition.Unhealthy unhealthy) {
         var unpromoted = Optional.of("promotion of the leader failed").filter(_ -> hasFailedToBePromoted());
-        return switch (unhealthy.trouble()) {
-            case COMMITS_HANG, DESERTED -> hung();
-            case SILENT -> unpromoted.or(this::hung);
-            case NO_ROOM -> unhealthyFor(timings.silence());
-            case ENDING ->
-                isLeaseLongOver()
+        return switch (unhealthy.cause()) {
+            case COMMITS_HANG, CUT_OFF_FROM_STANDBYS -> hung();
+            case UNRESPONSIVE -> unpromoted.or(this::hung);
+            case DISK_FULL -> unhealthyFor(timings.silence());
+            case EXITING ->
+                isLeaseLongExpired()
                         ? Optional.of(
                                 "the primary's lease has expired; its PostgreSQL was killed but has not exited yet")
                         : unhealthyFor(timings.restart());
-            case ON_ITS_WAY -> unpromoted.or(() -> unhealthyFor(timings.restart()));
+            case STARTING_UP -> unpromoted.or(() -> unhealthyFor(timings.restart()));
         };
     }
 
@@ -214,21 +214,21 @@ final class AsyncFailover implements FailoverRule {
             return Optional.of("the primary is frozen and has not got the leader key back")
                     .filter(_ -> agent.isFrozenTooLong());
         }
-        return WalProgress.isHung(state, leader, seen, timings, now)
+        return WalProgress.isHung(state, leader, observations, timings, now)
                 ? Optional.of("the primary has made no WAL progress for %d s"
                         .formatted(timings.stall().toSeconds()))
                 : Optional.empty();
     }
 
-    private Optional<String> unhealthyFor(Duration patience) {
+    private Optional<String> unhealthyFor(Duration timeout) {
         var suspected = state.suspicion().map(s -> s.since()).orElse(now);
-        var attached = seen.node(leader.instance()).contact().since();
+        var attached = observations.node(leader.instance()).contact().since();
         // The time in which its agent was unreachable does not count against its start.
         var since = attached.isAfter(suspected) ? attached : suspected;
-        return now.isBefore(since.plus(patience))
+        return now.isBefore(since.plus(timeout))
                 ? Optional.empty()
                 : Optional.of("the primary's agent is reachable, but PostgreSQL did not become healthy within %d s"
-                        .formatted(patience.toSeconds()));
+                        .formatted(timeout.toSeconds()));
     }
 
     /**
@@ -236,7 +236,7 @@ final class AsyncFailover implements FailoverRule {
      * cluster.
      */
     private boolean hasFailedToBePromoted() {
-        return seen.node(leader.instance())
+        return observations.node(leader.instance())
                         .postgres()
                         .flatMap(PostgresReport::role)
                         .filter(ServerRole.STANDBY::equals)
@@ -250,19 +250,19 @@ final class AsyncFailover implements FailoverRule {
      * A server that still exists then was killed and cannot exit, for example because its disk is stalled. It accepts
      * no writes, and will not soon.
      */
-    private boolean isLeaseLongOver() {
-        return seen.key() instanceof LeaderKey.Absent
-                && !now.isBefore(seen.keySince().plus(timings.silence()));
+    private boolean isLeaseLongExpired() {
+        return observations.key() instanceof LeaderKey.Absent
+                && !now.isBefore(observations.keySince().plus(timings.silence()));
     }
 
     @Override
     public Assessment whenUnreachable(LeaderCondition.Unreachable gone) {
         var evidence = evidence(gone);
-        return switch (seen.key()) {
+        return switch (observations.key()) {
             case LeaderKey.Unknown u ->
                 wait("etcd-unreachable", "cannot read the leader key from etcd: " + u.why(), evidence, Need.LEADER_KEY);
             // Another member could acquire the key only after the primary's lease had expired.
-            case LeaderKey.Held _ when confirmation.successor().isPresent() -> whenLeaseIsOver(gone, evidence);
+            case LeaderKey.Held _ when confirmation.successor().isPresent() -> whenLeaseExpired(gone, evidence);
             case LeaderKey.Held held ->
                 wait(
                         "lease-held",
@@ -270,7 +270,7 @@ final class AsyncFailover implements FailoverRule {
                                 .formatted(held.holder()),
                         evidence,
                         Need.LEADER_KEY);
-            case LeaderKey.Absent absent -> whenLeaseIsOver(gone, evidence);
+            case LeaderKey.Absent absent -> whenLeaseExpired(gone, evidence);
         };
     }
 
@@ -278,14 +278,14 @@ final class AsyncFailover implements FailoverRule {
      * The lease has expired, so PostgreSQL is frozen or dead. Before a standby is promoted, it is killed over SSH where
      * that is possible.
      */
-    private Assessment whenLeaseIsOver(LeaderCondition.Unreachable gone, List<Evidence> evidence) {
+    private Assessment whenLeaseExpired(LeaderCondition.Unreachable gone, List<Evidence> evidence) {
         if (state.isStandby()) {
             return promoteBest(
                     evidence,
-                    seen.keySince(),
+                    observations.keySince(),
                     "the standby leader's lease has expired; it accepts no writes, so no fencing is needed");
         }
-        var node = seen.node(leader.instance());
+        var node = observations.node(leader.instance());
         var fencedAt = node.fencedAt();
         var fenced = fencedAt.isPresent();
         // Another fence would only kill the agent that was started after the last one, and is slow to report.
@@ -301,7 +301,7 @@ final class AsyncFailover implements FailoverRule {
                     Need.FENCE);
         }
         if (!fenced) {
-            var fencing = new Fencing(state, leader, seen, timings, now);
+            var fencing = new Fencing(state, leader, observations, timings, now);
             var unexpired = fencing.unexpiredLease();
             if (unexpired.isPresent()) {
                 return wait("etcd-emptied", unexpired.get(), evidence, Need.LEADER_KEY);
@@ -315,7 +315,7 @@ final class AsyncFailover implements FailoverRule {
                         Need.FRESH_REPORTS);
             }
         }
-        if (WithoutEtcd.isAnybodyBound(state, leader, seen)) {
+        if (FailsafeMode.hasOpenAcknowledgement(state, leader, observations)) {
             return wait(
                     "promised",
                     "the standbys' failsafe acknowledgements have not expired: the old primary may still accept writes without etcd",
@@ -323,7 +323,7 @@ final class AsyncFailover implements FailoverRule {
                     Need.FRESH_REPORTS);
         }
         // If its agent did not stop PostgreSQL, it may have written until it was fenced.
-        var silentSince = fencedAt.filter(seen.keySince()::isBefore).orElse(seen.keySince());
+        var silentSince = fencedAt.filter(observations.keySince()::isBefore).orElse(observations.keySince());
         return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
     }
 
@@ -332,7 +332,7 @@ final class AsyncFailover implements FailoverRule {
         return state.instances().values().stream()
                         .flatMap(member -> member.task().stream())
                         .anyMatch(task -> task.kind() == TaskKind.RESTORE)
-                || rank(seen.keySince(), lastKnownEnd(), Long.MAX_VALUE, false)
+                || rank(observations.keySince(), lastKnownEnd(), Long.MAX_VALUE, false)
                         .best()
                         .isPresent();
     }
@@ -347,7 +347,7 @@ final class AsyncFailover implements FailoverRule {
         if (mayWait && isWaitingForReports(newerThan)) {
             return wait(ASKING, "waiting for the standbys to report their WAL positions", evidence, Need.FRESH_REPORTS);
         }
-        var unbounded = LossBound.objection(state, leader, seen);
+        var unbounded = LossBound.objection(state, leader, observations);
         if (ranking.best().isPresent() && unbounded.isPresent()) {
             var rejected = LossBound.rejecting(ranking);
             return new Assessment.Refuse(
@@ -374,7 +374,7 @@ final class AsyncFailover implements FailoverRule {
     private boolean isWaitingForReports(Instant newerThan) {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()))
-                .map(seen::node)
+                .map(observations::node)
                 .anyMatch(node -> node.isAttached() && !node.reportedAfter(newerThan));
     }
 
@@ -391,16 +391,16 @@ final class AsyncFailover implements FailoverRule {
 
     private CandidateRanking rank(Instant newerThan, Lsn end, long mayLackBytes, boolean isFinal) {
         return CandidateRanking.of(
-                state, leader, seen, new CandidateRanking.Bar(newerThan, end, mayLackBytes, isFinal, false));
+                state, leader, observations, new CandidateRanking.Requirements(newerThan, end, mayLackBytes, isFinal, false));
     }
 
     /** The most WAL that the primary is known to have had: by its own reports, or because a standby has it. */
     private Lsn lastKnownEnd() {
-        return CandidateRanking.lastKnownEnd(state, seen);
+        return CandidateRanking.lastKnownEnd(state, observations);
     }
 
     private List<Evidence> evidence(LeaderCondition condition) {
-        return LeaderEvidence.of(leader, condition, seen, now);
+        return LeaderEvidence.of(leader, condition, observations, now);
     }
 
     private static List<Evidence> joined(List<Evidence> some, List<Evidence> more) {

@@ -12,7 +12,7 @@ import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.WalPosition;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -60,33 +60,33 @@ public record CandidateRanking(
      *     counts
      * @param planned whether the primary is healthy, so that a standby with any drawback is rejected
      */
-    public record Bar(Instant newerThan, Lsn end, long mayLackBytes, boolean isFinal, boolean planned) {}
+    public record Requirements(Instant newerThan, Lsn end, long mayLackBytes, boolean isFinal, boolean planned) {}
 
     /** Judges every instance but the primary, in the order in which ties are broken. */
-    public static CandidateRanking of(ClusterState state, Leadership leader, Observations seen, Bar bar) {
+    public static CandidateRanking of(ClusterState state, Leadership leader, Observations observations, Requirements required) {
         var zones = Zones.of(state);
-        var primary = PrimaryTimeline.applyTo(leader, state, seen);
+        var primary = PrimaryTimeline.applyTo(leader, state, observations);
         var verdicts = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
-                .sorted(Comparator.comparingLong((InstanceState instance) -> seen.node(instance.id()).backlog())
+                .sorted(Comparator.comparingLong((InstanceState instance) -> observations.node(instance.id()).backlog())
                         .thenComparing(instance -> !zones.isPreferred(instance.id()))
                         .thenComparingInt(instance -> -instance.spec().priority()))
-                .map(instance -> judge(state, primary, instance, seen, bar))
+                .map(instance -> judge(state, primary, instance, observations, required))
                 .toList();
         var favored = state.instances().keySet().stream()
-                .filter(id -> bar.planned() && zones.isPreferred(id))
+                .filter(id -> required.planned() && zones.isPreferred(id))
                 .toList();
-        var ranking = new CandidateRanking(verdicts, LastResorts.of(state, seen), favored);
-        var hasSound = ranking.bestOfAll().isPresent()
-                || (bar.planned()
-                        && LastResorts.pageDamage(seen, leader.instance()).isEmpty());
-        return hasSound && bar.mayLackBytes() != Long.MAX_VALUE ? ranking.withoutDamaged(seen) : ranking;
+        var ranking = new CandidateRanking(verdicts, LastResorts.of(state, observations), favored);
+        var hasSound = ranking.bestWithoutLastResorts().isPresent()
+                || (required.planned()
+                        && LastResorts.pageDamage(observations, leader.instance()).isEmpty());
+        return hasSound && required.mayLackBytes() != Long.MAX_VALUE ? ranking.withoutDamaged(observations) : ranking;
     }
 
-    private CandidateRanking withoutDamaged(Observations seen) {
+    private CandidateRanking withoutDamaged(Observations observations) {
         return new CandidateRanking(
                 verdicts.stream()
-                        .map(v -> LastResorts.pageDamage(seen, v.instance())
+                        .map(v -> LastResorts.pageDamage(observations, v.instance())
                                 .map(why -> v.with()
                                         .verdict(Verdict.REJECTED)
                                         .reason("has damaged pages: " + why)
@@ -98,18 +98,18 @@ public record CandidateRanking(
     }
 
     /** The most WAL that any instance is known to have, or the primary to have had. */
-    static Lsn lastKnownEnd(ClusterState state, Observations seen) {
-        var trust = new WalTrust(state, seen);
+    static Lsn lastKnownEnd(ClusterState state, Observations observations) {
+        var trust = new WalTrust(state, observations);
         return state.instances().keySet().stream()
-                .filter(id -> !seen.node(id).isOfAnotherSystem(state))
-                .flatMap(id -> trust.lost(id).map(WalPosition::lsn).or(seen.node(id)::position).stream())
-                .reduce(leadersEnd(state, seen), Lsn::max);
+                .filter(id -> !observations.node(id).isOfAnotherSystem(state))
+                .flatMap(id -> trust.lost(id).map(WalPosition::lsn).or(observations.node(id)::position).stream())
+                .reduce(primaryEnd(state, observations), Lsn::max);
     }
 
     /** Only the primary's earlier position counts: another member may have been rewound since. */
-    private static Lsn leadersEnd(ClusterState state, Observations seen) {
+    private static Lsn primaryEnd(ClusterState state, Observations observations) {
         return state.leader()
-                .flatMap(leader -> seen.node(leader.instance()).lastEnd())
+                .flatMap(leader -> observations.node(leader.instance()).lastEnd())
                 .orElse(Lsn.ZERO);
     }
 
@@ -123,7 +123,7 @@ public record CandidateRanking(
     }
 
     /** The best that is eligible and no last resort. */
-    Optional<CandidateVerdict> bestOfAll() {
+    Optional<CandidateVerdict> bestWithoutLastResorts() {
         return best().filter(verdict -> !lastResorts.contains(verdict.instance()));
     }
 
@@ -150,12 +150,12 @@ public record CandidateRanking(
     }
 
     private static CandidateVerdict judge(
-            ClusterState state, Leadership leader, InstanceState instance, Observations seen, Bar bar) {
-        var node = seen.node(instance.id());
+            ClusterState state, Leadership leader, InstanceState instance, Observations observations, Requirements required) {
+        var node = observations.node(instance.id());
         var received = node.readable();
-        var lag = shared(leader, node).map(position -> bar.end().bytesAheadOf(position));
-        var objection = objectionToStorage(new WalTrust(state, seen), instance.id(), bar, lag)
-                .or(() -> objection(state, leader, instance, node, bar, lag));
+        var lag = shared(leader, node).map(position -> required.end().bytesAheadOf(position));
+        var objection = objectionToStorage(new WalTrust(state, observations), instance.id(), required, lag)
+                .or(() -> objection(state, leader, instance, node, required, lag));
         return new CandidateVerdict(
                 instance.id(),
                 objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
@@ -191,20 +191,20 @@ public record CandidateRanking(
     }
 
     private static Optional<String> objection(
-            ClusterState state, Leadership leader, InstanceState instance, NodeView node, Bar bar, Optional<Long> lag) {
-        if (!instance.spec().role().mayLead()) {
+            ClusterState state, Leadership leader, InstanceState instance, NodeView node, Requirements required, Optional<Long> lag) {
+        if (!instance.spec().role().mayBePromoted()) {
             return Optional.of("declared %s, which is never promoted"
                     .formatted(instance.spec().role().name().toLowerCase(java.util.Locale.ROOT)));
         }
-        if (!instance.spec().mayLead()) {
+        if (!instance.spec().mayBePromoted()) {
             return Optional.of("tagged nofailover");
         }
-        var standing = new Standing(state, instance);
-        if (standing.needsConsent() || (bar.planned() && standing.drawback().isPresent())) {
-            return standing.drawback();
+        var standing = new HostEligibility(state, instance);
+        if (standing.needsConsent() || (required.planned() && standing.promotionDrawback().isPresent())) {
+            return standing.promotionDrawback();
         }
         var isChosenCopy =
-                bar.mayLackBytes() == Long.MAX_VALUE && node.storage().kept().isPresent();
+                required.mayLackBytes() == Long.MAX_VALUE && node.storage().kept().isPresent();
         if (instance.membership() == Membership.EXPECTED && !isChosenCopy) {
             return Optional.of("has never been seen streaming and caught up");
         }
@@ -218,27 +218,27 @@ public record CandidateRanking(
         if (!node.isRunningStandby()) {
             return Optional.of("its PostgreSQL is not running as a standby");
         }
-        if (bar.planned() && node.report().filter(AgentReport::couldNotLead).isPresent()) {
-            return node.report().flatMap(AgentReport::ailment).map(AgentReport.Ailment::words);
+        if (required.planned() && node.report().filter(AgentReport::cannotBePromoted).isPresent()) {
+            return node.report().flatMap(AgentReport::ailment).map(AgentReport.HealthCondition::words);
         }
-        var hasAll = bar.isFinal() && lag.filter(bytes -> bytes == 0).isPresent();
-        if (!hasAll && !node.reportedAfter(bar.newerThan())) {
+        var hasAll = required.isFinal() && lag.filter(bytes -> bytes == 0).isPresent();
+        if (!hasAll && !node.reportedAfter(required.newerThan())) {
             return Optional.of("has not reported since the primary failed");
         }
-        return objectionToHistory(state, leader, node, bar, lag);
+        return objectionToHistory(state, leader, node, required, lag);
     }
 
     /** A failover may promote a damaged standby with the WAL that it can read, if that is enough. */
-    private static Optional<String> objectionToStorage(WalTrust trust, InstanceId id, Bar bar, Optional<Long> lag) {
-        var isEnough = !bar.planned()
-                && lag.filter(bytes -> bytes <= bar.mayLackBytes()).isPresent();
+    private static Optional<String> objectionToStorage(WalTrust trust, InstanceId id, Requirements required, Optional<Long> lag) {
+        var isEnough = !required.planned()
+                && lag.filter(bytes -> bytes <= required.mayLackBytes()).isPresent();
         return trust.divergence(id)
-                .filter(_ -> bar.mayLackBytes() != Long.MAX_VALUE)
+                .filter(_ -> required.mayLackBytes() != Long.MAX_VALUE)
                 .or(() -> trust.damage(id).filter(_ -> !isEnough));
     }
 
     private static Optional<String> objectionToHistory(
-            ClusterState state, Leadership leader, NodeView node, Bar bar, Optional<Long> lag) {
+            ClusterState state, Leadership leader, NodeView node, Requirements required, Optional<Long> lag) {
         var server = node.postgres().orElseThrow();
         if (state.system().isPresent()
                 && server.system()
@@ -246,16 +246,16 @@ public record CandidateRanking(
                         .isPresent()) {
             return Optional.of("has a different system identifier");
         }
-        var mayLackAnything = bar.mayLackBytes() == Long.MAX_VALUE;
-        if (isBehindInTimeline(leader, node) && (bar.planned() || (lag.isEmpty() && !mayLackAnything))) {
+        var mayLackAnything = required.mayLackBytes() == Long.MAX_VALUE;
+        if (isBehindInTimeline(leader, node) && (required.planned() || (lag.isEmpty() && !mayLackAnything))) {
             return Optional.of("is on timeline %s, but the primary was on timeline %s"
                     .formatted(server.timeline().orElseThrow(), leader.timeline()));
         }
         if (node.readable().isEmpty()) {
             return Optional.of("its WAL position is unknown");
         }
-        return lag.filter(bytes -> bytes > bar.mayLackBytes())
+        return lag.filter(bytes -> bytes > required.mayLackBytes())
                 .map(bytes -> "replication lag of %d bytes exceeds %s (%d bytes)"
-                        .formatted(bytes, bar.planned() ? "the switchover limit" : "pg_rpo", bar.mayLackBytes()));
+                        .formatted(bytes, required.planned() ? "the switchover limit" : "pg_rpo", required.mayLackBytes()));
     }
 }

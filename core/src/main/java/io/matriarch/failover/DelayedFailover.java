@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** Holds back the fencing and replacement of an unreachable primary for {@code pg_failover_delay}. It never permits anything. */
-record DelayedFailover(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+record DelayedFailover(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
 
     /** After this a report of the primary was lost, and is not only late. */
     private static final Duration REPORT_MISSED =
@@ -27,10 +27,10 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
     Assessment applyTo(Assessment answer) {
         var passed = "; pg_failover_delay (%d s) has passed".formatted(delay().toSeconds());
         return switch (answer) {
-            case Assessment.Revoke a ->
+            case Assessment.Detach a ->
                 isRunning()
                         ? waiting(a.evidence())
-                        : new Assessment.Revoke(a.standbys(), a.reason() + passed, a.evidence());
+                        : new Assessment.Detach(a.standbys(), a.reason() + passed, a.evidence());
             case Assessment.Promote a
             when !a.candidate().equals(leader.instance()) ->
                 isRunning() ? waiting(a.evidence()) : a.withReason(a.reason() + passed);
@@ -57,7 +57,7 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
      * failover, and its agent freezes it first (ADR 67).
      */
     private boolean isCutOffForLessThanTheDelay() {
-        var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+        var standbys = new SynchronousStandbys(state, leader, observations, timings, now);
         if (primary().isAttached()
                 || !standbys.isProbedAs(HostProbe.Result.NO_ANSWER)
                 || standbys.isProbedAs(HostProbe.Result.ACCEPTED)) {
@@ -82,9 +82,9 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
     private boolean hasSentWalAfter(Instant moment) {
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
         return state.instances().keySet().stream()
-                .map(seen::node)
+                .map(observations::node)
                 .anyMatch(standby -> standby.reportedAt()
-                        .filter(at -> standby.hears(address, Duration.between(moment, at)))
+                        .filter(at -> standby.receivesFrom(address, Duration.between(moment, at)))
                         .isPresent());
     }
 
@@ -94,7 +94,7 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
     }
 
     boolean isKnownToBeDead() {
-        var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+        var standbys = new SynchronousStandbys(state, leader, observations, timings, now);
         return primary().changes().fencedSinceReport()
                 || primary().postgres().filter(PostgresReport::isStopped).isPresent()
                 || (standbys.isProbedAs(HostProbe.Result.REFUSED) && !standbys.isProbedAs(HostProbe.Result.ACCEPTED));
@@ -114,8 +114,8 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
         if (!primary().isAttached()) {
             signs.add(primary().contact().since());
         }
-        if (primary().report().isEmpty() && seen.key() instanceof LeaderKey.Absent) {
-            signs.add(seen.keySince().minus(timings.lease().ttl()));
+        if (primary().report().isEmpty() && observations.key() instanceof LeaderKey.Absent) {
+            signs.add(observations.keySince().minus(timings.lease().ttl()));
         }
         return Collections.min(signs);
     }
@@ -137,6 +137,6 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations seen,
     }
 
     private NodeView primary() {
-        return seen.node(leader.instance());
+        return observations.node(leader.instance());
     }
 }

@@ -15,7 +15,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,12 +27,12 @@ import java.util.Optional;
 public final class FailoverDecision {
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
 
-    public FailoverDecision(ClusterState state, Observations seen, Instant now) {
+    public FailoverDecision(ClusterState state, Observations observations, Instant now) {
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.now = now;
     }
 
@@ -40,14 +40,14 @@ public final class FailoverDecision {
     public FailoverStarted automatic(OperationId operation, Assessment.Promote choice) {
         return LossBound.stated(
                 state,
-                seen,
-                started(newEpoch(operation), choice, Optional.empty()).affirmedAt(seen.affirmedAt()));
+                observations,
+                started(newEpoch(operation), choice, Optional.empty()).affirmedAt(observations.affirmedAt()));
     }
 
     /** Quorum mode: enough standbys have detached from the primary, and {@code candidate} has every acknowledged commit. */
-    public FailoverStarted afterRevocation(
-            LeadershipChange.Revocation change, PledgedStandbys pledged, InstanceId candidate) {
-        var reason = pledged.isEnded(change.standbys())
+    public FailoverStarted afterDetach(
+            LeadershipChange.Revocation change, DetachedStandbys detached, InstanceId candidate) {
+        var reason = detached.isEndOfWalKnown(change.standbys())
                 ? "%s has stopped, and the candidate has every commit that it acknowledged"
                 : "%s is fenced because enough synchronous standbys have detached, and the candidate has every acknowledged commit";
         var passedOver = change.candidate()
@@ -56,10 +56,10 @@ public final class FailoverDecision {
                 .orElse("");
         var choice = new Assessment.Promote(
                 candidate,
-                LeaderEvidence.withCause(reason.formatted(change.from()), seen.node(change.from())) + passedOver,
-                pledged.evidence(now),
-                pledged.verdicts(candidate),
-                Optional.of(pledged.standbysOf(candidate)),
+                LeaderEvidence.withCause(reason.formatted(change.from()), observations.node(change.from())) + passedOver,
+                detached.evidence(now),
+                detached.verdicts(candidate),
+                Optional.of(detached.standbysOf(candidate)),
                 Optional.of(change.recordedAt()));
         var origin = new Origin(
                 change.operation(),
@@ -68,7 +68,7 @@ public final class FailoverDecision {
                 change.failedAt(),
                 change.suspectedAt());
         return started(origin, choice, Optional.empty())
-                .having(pledged.sharedBy(candidate))
+                .withSharedWal(detached.sharedBy(candidate))
                 .losing(PossibleLoss.NONE);
     }
 
@@ -81,7 +81,7 @@ public final class FailoverDecision {
             List<Evidence> evidence) {
         var choice = new Assessment.Promote(
                 candidate, reason, evidence, ranking.choosing(candidate), standbysUnder(candidate), Optional.empty());
-        return LossBound.stated(state, seen, started(newEpoch(operation), choice, Optional.empty()));
+        return LossBound.stated(state, observations, started(newEpoch(operation), choice, Optional.empty()));
     }
 
     /** An operator states that the primary is off. The best of {@code ranking} is promoted, and nothing bounds what it lacks. */
@@ -91,7 +91,7 @@ public final class FailoverDecision {
         var choice = new Assessment.Promote(
                 best.instance(),
                 reason,
-                List.of(LeaderEvidence.leaderKey(seen, now), new Evidence.OrderedByOperator(true, now)),
+                List.of(LeaderEvidence.leaderKey(observations, now), new Evidence.OrderedByOperator(true, now)),
                 ranking.choosing(best.instance()),
                 Optional.of(standbys).filter(_ -> state.isQuorum()),
                 Optional.empty());
@@ -124,9 +124,9 @@ public final class FailoverDecision {
                 List.of(),
                 standbysUnder(leader.instance()),
                 Optional.empty());
-        var known = CandidateRanking.lastKnownEnd(state, seen).bytesAheadOf(readable);
+        var known = CandidateRanking.lastKnownEnd(state, observations).bytesAheadOf(readable);
         return started(newEpoch(operation), choice, Optional.empty())
-                .having(Optional.of(new SharedWal(leader.epoch(), leader.timeline(), readable)))
+                .withSharedWal(Optional.of(new SharedWal(leader.epoch(), leader.timeline(), readable)))
                 .losing(new PossibleLoss(known, Optional.empty()));
     }
 
@@ -151,7 +151,7 @@ public final class FailoverDecision {
                 new Assessment.Promote(
                         candidate,
                         reason,
-                        List.of(LeaderEvidence.leaderKey(seen, now)),
+                        List.of(LeaderEvidence.leaderKey(observations, now)),
                         List.of(),
                         standbys,
                         Optional.empty()),
@@ -164,7 +164,7 @@ public final class FailoverDecision {
         var choice = new Assessment.Promote(
                 instance,
                 "point-in-time recovery to " + restoration.sentence()
-                        + seen.node(instance)
+                        + observations.node(instance)
                                 .report()
                                 .flatMap(report -> report.outcomeOf(task.operation()))
                                 .flatMap(AgentReport.Outcome::recovered)
@@ -184,17 +184,17 @@ public final class FailoverDecision {
     private Origin newEpoch(OperationId operation) {
         return new Origin(
                 operation,
-                seen.nextAfter(state.epoch()),
+                observations.nextAfter(state.epoch()),
                 state.leader().map(Leadership::instance),
                 state.suspicion().map(Suspicion::lastWellAt).orElse(now),
                 state.suspicion().map(Suspicion::since).orElse(now));
     }
 
     private Optional<StandbySet> standbysUnder(InstanceId next) {
-        return state.isQuorum() ? Optional.of(state.standbysUnder(next)) : Optional.empty();
+        return state.isQuorum() ? Optional.of(state.standbysAfterPromotionOf(next)) : Optional.empty();
     }
 
-    private FailoverStarted started(Origin origin, Assessment.Promote choice, Optional<Restoration> restored) {
+    private FailoverStarted started(Origin origin, Assessment.Promote choice, Optional<RestoreSpec> restored) {
         return new FailoverStarted(
                 origin.operation(),
                 origin.epoch(),

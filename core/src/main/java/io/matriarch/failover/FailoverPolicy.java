@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * answer.
  *
  * <p>This class classifies the primary ({@link LeaderCondition}) and applies the rule of the durability mode: {@link AsyncFailover} or
- * {@link Revocation}. Whatever is decided, the candidate's agent promotes only after it has acquired the leader key in etcd.
+ * {@link QuorumFailover}. Whatever is decided, the candidate's agent promotes only after it has acquired the leader key in etcd.
  */
 public final class FailoverPolicy {
 
@@ -26,22 +26,22 @@ public final class FailoverPolicy {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
-    private final Confirmation confirmation;
+    private final PrimaryConfirmation confirmation;
 
-    private FailoverPolicy(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+    private FailoverPolicy(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.seen = seen;
+        this.observations = observations;
         this.timings = timings;
         this.now = now;
-        this.confirmation = new Confirmation(state, leader, seen, timings, now);
+        this.confirmation = new PrimaryConfirmation(state, leader, observations, timings, now);
     }
 
     /** What to do about the primary as of {@code now}. */
-    public static Assessment assess(ClusterState state, Observations seen, Instant now) {
+    public static Assessment assess(ClusterState state, Observations observations, Instant now) {
         if (state.lifecycle() != Lifecycle.MANAGED
                 || state.change().isPresent()
                 || state.leader().isEmpty()) {
@@ -49,25 +49,25 @@ public final class FailoverPolicy {
         }
         var leader = state.leader().get();
         return LeaderEvidence.withCause(
-                new FailoverPolicy(state, leader, seen, Timings.of(state.settings()), now).assess(),
-                seen.node(leader.instance()));
+                new FailoverPolicy(state, leader, observations, Timings.of(state.settings()), now).assess(),
+                observations.node(leader.instance()));
     }
 
     private Assessment assess() {
-        var condition = LeaderCondition.of(state, leader, seen, timings, now);
+        var condition = LeaderCondition.of(state, leader, observations, timings, now);
         return switch (condition) {
-            case LeaderCondition.Well _ -> confirmation.ofKeyHolder(condition).orElseGet(this::whenWell);
-            case LeaderCondition.Working _ -> new Assessment.Nothing();
-            case LeaderCondition.Stopped stopped -> beforeAll(condition).orElseGet(() -> rule().whenStopped(stopped));
+            case LeaderCondition.Healthy _ -> confirmation.ofKeyHolder(condition).orElseGet(this::whenHealthy);
+            case LeaderCondition.Pending _ -> new Assessment.Nothing();
+            case LeaderCondition.Stopped stopped -> keyHolderOrPause(condition).orElseGet(() -> rule().whenStopped(stopped));
             case LeaderCondition.Unhealthy unhealthy ->
-                beforeAll(condition).orElseGet(() -> delayed(rule().whenUnhealthy(unhealthy), condition));
+                keyHolderOrPause(condition).orElseGet(() -> delayed(rule().whenUnhealthy(unhealthy), condition));
             case LeaderCondition.Unreachable gone ->
-                beforeAll(condition).orElseGet(() -> delayed(rule().whenUnreachable(gone), condition));
+                keyHolderOrPause(condition).orElseGet(() -> delayed(rule().whenUnreachable(gone), condition));
         };
     }
 
     private Assessment delayed(Assessment answer, LeaderCondition condition) {
-        var delay = new DelayedFailover(state, leader, seen, timings, now);
+        var delay = new DelayedFailover(state, leader, observations, timings, now);
         return delay.isInForce() && isWaitedFor(condition, delay) ? delay.applyTo(answer) : answer;
     }
 
@@ -75,12 +75,12 @@ public final class FailoverPolicy {
         return switch (condition) {
             case LeaderCondition.Unreachable _ -> !delay.isKnownToBeDead();
             case LeaderCondition.Unhealthy unhealthy ->
-                switch (unhealthy.trouble()) {
-                    case DESERTED -> true;
-                    case COMMITS_HANG, SILENT, ON_ITS_WAY -> delay.hasReturned();
-                    case NO_ROOM, ENDING -> false;
+                switch (unhealthy.cause()) {
+                    case CUT_OFF_FROM_STANDBYS -> true;
+                    case COMMITS_HANG, UNRESPONSIVE, STARTING_UP -> delay.hasReturned();
+                    case DISK_FULL, EXITING -> false;
                 };
-            case LeaderCondition.Well _, LeaderCondition.Working _, LeaderCondition.Stopped _ -> false;
+            case LeaderCondition.Healthy _, LeaderCondition.Pending _, LeaderCondition.Stopped _ -> false;
         };
     }
 
@@ -88,16 +88,16 @@ public final class FailoverPolicy {
     private FailoverRule rule() {
         return state.isQuorum()
                         || (!state.isStandby()
-                                && new SynchronousStandbys(state, leader, seen, timings, now).areRequired())
-                ? new Revocation(state, leader, seen, timings, now)
-                : new AsyncFailover(state, leader, seen, timings, now);
+                                && new SynchronousStandbys(state, leader, observations, timings, now).areRequired())
+                ? new QuorumFailover(state, leader, observations, timings, now)
+                : new AsyncFailover(state, leader, observations, timings, now);
     }
 
     /**
      * A pause suspends new decisions. A member that has acquired the leader key is primary already, by an earlier
      * decision.
      */
-    private Optional<Assessment> beforeAll(LeaderCondition condition) {
+    private Optional<Assessment> keyHolderOrPause(LeaderCondition condition) {
         return confirmation.ofKeyHolder(condition).or(this::whenPaused);
     }
 
@@ -112,25 +112,25 @@ public final class FailoverPolicy {
     }
 
     /** An aborted change may have left a higher epoch behind. The primary is then confirmed in the next one. */
-    private Assessment whenWell() {
+    private Assessment whenHealthy() {
         return confirmation.isInCurrentEpoch()
-                        || !seen.node(leader.instance()).isAttached()
+                        || !observations.node(leader.instance()).isAttached()
                         || confirmation.awaitsEtcd()
                 ? new Assessment.Nothing()
                 : confirmation.ofPrimary(
-                        List.of(LeaderEvidence.leaderKey(seen, now)),
+                        List.of(LeaderEvidence.leaderKey(observations, now)),
                         new CandidateRanking(List.of(), List.of()),
                         "it remained leader throughout an aborted leader change");
     }
 
     /** The leader then needs a new epoch to accept writes: in its own it was a standby leader, whose key another member may take at any time. */
     public static boolean followsAbortedPromotion(ClusterState state) {
-        return Confirmation.followsAbortedPromotion(state);
+        return PrimaryConfirmation.followsAbortedPromotion(state);
     }
 
     /** The holder of the leader key in an epoch after the primary's. */
-    public static Optional<InstanceId> heir(ClusterState state, Observations seen) {
-        return Confirmation.heir(state, seen);
+    public static Optional<InstanceId> laterKeyHolder(ClusterState state, Observations observations) {
+        return PrimaryConfirmation.laterKeyHolder(state, observations);
     }
 
     /**
@@ -138,34 +138,34 @@ public final class FailoverPolicy {
      * reachable, if its lease has to expire before a candidate can get the leader key, or if there is no such sign. No
      * force overrules this.
      */
-    public static Optional<String> signsOfLife(ClusterState state, Leadership leader, Observations seen, Instant now) {
-        return new Fencing(state, leader, seen, Timings.of(state.settings()), now).signsOfLife();
+    public static Optional<String> signsOfLife(ClusterState state, Leadership leader, Observations observations, Instant now) {
+        return new Fencing(state, leader, observations, Timings.of(state.settings()), now).signsOfLife();
     }
 
     /** The primary's synchronous set, if enough of its standbys can be detached. */
-    public static Optional<StoredStandbys> revocable(
-            ClusterState state, Leadership leader, Observations seen, Instant now) {
-        return new SynchronousStandbys(state, leader, seen, Timings.of(state.settings()), now).revocable();
+    public static Optional<StoredStandbys> detachable(
+            ClusterState state, Leadership leader, Observations observations, Instant now) {
+        return new SynchronousStandbys(state, leader, observations, Timings.of(state.settings()), now).detachable();
     }
 
     /** How many standbys have to detach, and how many can. */
-    public static String pledgeArithmetic(ClusterState state, Leadership leader, Observations seen, Instant now) {
-        return new SynchronousStandbys(state, leader, seen, Timings.of(state.settings()), now).arithmetic();
+    public static String quorumExplanation(ClusterState state, Leadership leader, Observations observations, Instant now) {
+        return new SynchronousStandbys(state, leader, observations, Timings.of(state.settings()), now).quorumExplanation();
     }
 
     /** Why the WAL of that member proves nothing about the commits that it has acknowledged. */
-    public static Optional<String> objectionToWal(ClusterState state, Observations seen, InstanceId member) {
-        return new WalTrust(state, seen).objection(member);
+    public static Optional<String> objectionToWal(ClusterState state, Observations observations, InstanceId member) {
+        return new WalTrust(state, observations).objection(member);
     }
 
     /** The evidence for a suspicion of the primary. */
     public static List<Evidence> evidenceOf(
-            Leadership leader, LeaderCondition condition, Observations seen, Instant now) {
-        return LeaderEvidence.of(leader, condition, seen, now);
+            Leadership leader, LeaderCondition condition, Observations observations, Instant now) {
+        return LeaderEvidence.of(leader, condition, observations, now);
     }
 
     /** The most WAL that any instance is known to have, or the primary to have had. */
-    public static Lsn lastKnownEnd(ClusterState state, Observations seen) {
-        return CandidateRanking.lastKnownEnd(state, seen);
+    public static Lsn lastKnownEnd(ClusterState state, Observations observations) {
+        return CandidateRanking.lastKnownEnd(state, observations);
     }
 }

@@ -16,30 +16,30 @@ final class Fencing {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
     private final SynchronousStandbys standbys;
 
-    Fencing(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+    Fencing(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.seen = seen;
+        this.observations = observations;
         this.timings = timings;
         this.now = now;
-        this.standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+        this.standbys = new SynchronousStandbys(state, leader, observations, timings, now);
     }
 
     /** Why it may, although its agent cannot be told to stop it; empty when a failover is safe. */
     Optional<String> signsOfLife() {
-        var node = seen.node(leader.instance());
+        var node = observations.node(leader.instance());
         if (node.fencedAt().isPresent() || state.isStandby()) {
             return Optional.empty();
         }
-        if (mayBeVouchedFor(node)) {
-            return Optional.of("its synchronous standbys may still acknowledge its commits: " + standbys.arithmetic());
+        if (mayStillBeAcknowledged(node)) {
+            return Optional.of("its synchronous standbys may still acknowledge its commits: " + standbys.quorumExplanation());
         }
-        if (node.isAttached() || !(seen.key() instanceof LeaderKey.Absent)) {
+        if (node.isAttached() || !(observations.key() instanceof LeaderKey.Absent)) {
             return Optional.empty();
         }
         if (node.contact() instanceof Contact.Detached gone && gone.hostAnswers()) {
@@ -54,11 +54,11 @@ final class Fencing {
     Optional<String> unexpiredLease() {
         return Optional.of(
                         "etcd has lost the cluster's keys: the primary may accept writes until its lease would have expired")
-                .filter(_ -> LossBound.isEtcdEmptied(seen)
-                        && now.isBefore(seen.keySince().plus(timings.lease().ttl())));
+                .filter(_ -> LossBound.isEtcdEmptied(observations)
+                        && now.isBefore(observations.keySince().plus(timings.lease().ttl())));
     }
 
-    private boolean mayBeVouchedFor(NodeView node) {
+    private boolean mayStillBeAcknowledged(NodeView node) {
         var stopped = node.isAttached()
                 && node.postgres().filter(PostgresReport::isStopped).isPresent();
         return standbys.areRequired() && !stopped && !standbys.canBeDetached();
@@ -68,8 +68,8 @@ final class Fencing {
     List<Evidence> standbysStillServed() {
         var served = new ArrayList<Evidence>();
         for (var id : state.instances().keySet()) {
-            var node = seen.node(id);
-            if (!id.equals(leader.instance()) && node.isAttached() && hears(node)) {
+            var node = observations.node(id);
+            if (!id.equals(leader.instance()) && node.isAttached() && receives(node)) {
                 served.add(new Evidence.StandbyReceives(id, node.position().orElse(Lsn.ZERO), now));
             }
         }
@@ -77,9 +77,9 @@ final class Fencing {
     }
 
     /** Whether it has had a message from the primary within the time in which a live one sends several. */
-    private boolean hears(NodeView node) {
+    private boolean receives(NodeView node) {
         return node.reportedAfter(now.minus(timings.standbySilence()))
-                && node.hears(
+                && node.receivesFrom(
                         state.instance(leader.instance()).orElseThrow().spec().address(), timings.standbySilence());
     }
 }

@@ -3,7 +3,7 @@ package io.matriarch.failover;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,30 +18,30 @@ final class LastResorts {
     private LastResorts() {}
 
     /** The worst last. */
-    static List<InstanceId> of(ClusterState state, Observations seen) {
+    static List<InstanceId> of(ClusterState state, Observations observations) {
         // The candidate of an aborted switchover is on no record, but may still hold the key.
         var holder = state.instances().keySet().stream()
-                .filter(id -> seen.isHeldBy(id) && !triedInVain(state).contains(id))
+                .filter(id -> observations.isHeldBy(id) && !failedCandidates(state).contains(id))
                 .filter(id -> state.leader()
                         .filter(leader ->
-                                !leader.instance().equals(id) && leader.epoch().isBefore(seen.recordedEpoch()))
+                                !leader.instance().equals(id) && leader.epoch().isBefore(observations.recordedEpoch()))
                         .isPresent());
-        var tried = Stream.concat(holder, triedInVain(state).stream()).toList();
-        var starved =
-                state.instances().keySet().stream().filter(id -> !tried.contains(id) && Room.isSpent(seen.node(id)));
+        var tried = Stream.concat(holder, failedCandidates(state).stream()).toList();
+        var full =
+                state.instances().keySet().stream().filter(id -> !tried.contains(id) && FreeSpace.isExhausted(observations.node(id)));
         var damaged = state.instances().keySet().stream()
                 .filter(id -> !tried.contains(id)
-                        && !Room.isSpent(seen.node(id))
-                        && (pageDamage(seen, id).isPresent()
-                                || Standing.of(state, id).drawback().isPresent()));
-        return Stream.of(damaged, starved, tried.stream()).flatMap(some -> some).toList();
+                        && !FreeSpace.isExhausted(observations.node(id))
+                        && (pageDamage(observations, id).isPresent()
+                                || HostEligibility.of(state, id).promotionDrawback().isPresent()));
+        return Stream.of(damaged, full, tried.stream()).flatMap(some -> some).toList();
     }
 
-    static Optional<String> pageDamage(Observations seen, InstanceId id) {
-        return seen.node(id).storage().integrityOrNone().pageDamage();
+    static Optional<String> pageDamage(Observations observations, InstanceId id) {
+        return observations.node(id).storage().integrityOrNone().pageDamage();
     }
 
-    static List<InstanceId> triedInVain(ClusterState state) {
+    static List<InstanceId> failedCandidates(ClusterState state) {
         return state.suspicion().map(Suspicion::triedInVain).orElse(List.of());
     }
 }

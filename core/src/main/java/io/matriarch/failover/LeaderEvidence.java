@@ -15,11 +15,11 @@ final class LeaderEvidence {
     private LeaderEvidence() {}
 
     /** The evidence for a suspicion of the primary. */
-    static List<Evidence> of(Leadership leader, LeaderCondition condition, Observations seen, Instant now) {
+    static List<Evidence> of(Leadership leader, LeaderCondition condition, Observations observations, Instant now) {
         var evidence = new ArrayList<Evidence>();
         switch (condition) {
-            case LeaderCondition.Well w -> {}
-            case LeaderCondition.Working w -> {}
+            case LeaderCondition.Healthy w -> {}
+            case LeaderCondition.Pending w -> {}
             case LeaderCondition.Stopped s ->
                 evidence.add(new Evidence.PostgresStopped(leader.instance(), s.endOfWal(), s.seenAt()));
             case LeaderCondition.Unhealthy u ->
@@ -27,18 +27,18 @@ final class LeaderEvidence {
             case LeaderCondition.Unreachable u ->
                 evidence.add(new Evidence.AgentUnreachable(leader.instance(), u.silence(), now));
         }
-        evidence.add(leaderKey(seen, now));
-        seen.node(leader.instance())
+        evidence.add(leaderKey(observations, now));
+        observations.node(leader.instance())
                 .fencedAt()
                 .ifPresent(at -> evidence.add(new Evidence.FencedOverSsh(leader.instance(), at)));
         return evidence;
     }
 
-    static Evidence leaderKey(Observations seen, Instant now) {
-        return switch (seen.key()) {
+    static Evidence leaderKey(Observations observations, Instant now) {
+        return switch (observations.key()) {
             case LeaderKey.Held held -> new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now);
             case LeaderKey.Absent absent -> new Evidence.LeaderKeyAbsent(absent.revision(), now);
-            case LeaderKey.Unknown u -> new Evidence.LeaderKeyUnknown(Duration.between(seen.keySince(), now), now);
+            case LeaderKey.Unknown u -> new Evidence.LeaderKeyUnknown(Duration.between(observations.keySince(), now), now);
         };
     }
 
@@ -54,8 +54,8 @@ final class LeaderEvidence {
     static Assessment withCause(Assessment assessment, NodeView primary) {
         return switch (assessment) {
             case Assessment.Promote a -> a.withReason(withCause(a.reason(), primary));
-            case Assessment.Revoke a ->
-                new Assessment.Revoke(a.standbys(), withCause(a.reason(), primary), a.evidence());
+            case Assessment.Detach a ->
+                new Assessment.Detach(a.standbys(), withCause(a.reason(), primary), a.evidence());
             case Assessment.RestartLeader a ->
                 new Assessment.RestartLeader(withCause(a.reason(), primary), a.evidence(), a.candidates());
             case Assessment.Nothing _, Assessment.Wait _, Assessment.Refuse _ -> assessment;

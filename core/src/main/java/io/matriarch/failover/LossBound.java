@@ -23,11 +23,11 @@ public final class LossBound {
     private LossBound() {}
 
     /** Why a failover might lose more than {@code pg_rpo}, however near a candidate is to the WAL that was reported. */
-    public static Optional<String> objection(ClusterState state, Leadership leader, Observations seen) {
+    public static Optional<String> objection(ClusterState state, Leadership leader, Observations observations) {
         var endIsReported =
-                server(leader, seen).flatMap(PostgresReport::position).isPresent()
-                        && new WalTrust(state, seen).damage(leader.instance()).isEmpty();
-        return isOnRecord(leader, seen) && !endIsReported && !state.isStandby() && !state.isQuorum()
+                server(leader, observations).flatMap(PostgresReport::position).isPresent()
+                        && new WalTrust(state, observations).damage(leader.instance()).isEmpty();
+        return isOnRecord(leader, observations) && !endIsReported && !state.isStandby() && !state.isQuorum()
                 ? Optional.of(
                         "%s recorded in etcd that its standbys may lag by more than pg_rpo (%d bytes), and the end of its WAL is unknown; bring it back, or accept the loss with `matriarch failover %s --force`"
                                 .formatted(leader.instance(), state.settings().rpoBytes(), state.name()))
@@ -48,50 +48,50 @@ public final class LossBound {
     }
 
     /** {@code failover} with its possible loss, where it replaces a primary by a standby. */
-    public static FailoverStarted stated(ClusterState state, Observations seen, FailoverStarted failover) {
+    public static FailoverStarted stated(ClusterState state, Observations observations, FailoverStarted failover) {
         var lag = failover.candidates().stream()
                 .filter(verdict -> verdict.instance().equals(failover.to()))
                 .findFirst()
                 .flatMap(CandidateVerdict::lagBytes);
         return state.leader()
                 .filter(leader -> !state.isStandby() && !leader.instance().equals(failover.to()))
-                .filter(_ -> !seen.isHeldBy(failover.to()))
-                .map(leader -> failover.losing(lag.map(bytes -> loss(state, leader, seen, failover.to(), bytes))
+                .filter(_ -> !observations.isHeldBy(failover.to()))
+                .map(leader -> failover.losing(lag.map(bytes -> loss(state, leader, observations, failover.to(), bytes))
                         .orElseGet(() -> new PossibleLoss(0, Optional.empty()))))
                 .orElse(failover);
     }
 
     private static PossibleLoss loss(
-            ClusterState state, Leadership leader, Observations seen, InstanceId candidate, long lagBytes) {
-        if (server(leader, seen).filter(PostgresReport::isStopped).isPresent()
-                && new WalTrust(state, seen).isEndOfWal(leader.instance())) {
+            ClusterState state, Leadership leader, Observations observations, InstanceId candidate, long lagBytes) {
+        if (server(leader, observations).filter(PostgresReport::isStopped).isPresent()
+                && new WalTrust(state, observations).isEndOfWal(leader.instance())) {
             return PossibleLoss.exactly(lagBytes);
         }
         if (state.isQuorum()
-                || isOnRecord(leader, seen)
-                || isEtcdEmptied(seen)
-                || seen.node(candidate).storage().kept().isPresent()) {
+                || isOnRecord(leader, observations)
+                || isEtcdEmptied(observations)
+                || observations.node(candidate).storage().kept().isPresent()) {
             return new PossibleLoss(lagBytes, Optional.empty());
         }
-        var has = seen.node(candidate).readable().orElse(Lsn.ZERO);
+        var has = observations.node(candidate).readable().orElse(Lsn.ZERO);
         var best = state.instances().keySet().stream()
-                .filter(id -> !id.equals(leader.instance()) && !seen.node(id).isOfAnotherSystem(state))
-                .flatMap(id -> seen.node(id).lastEnd().stream())
+                .filter(id -> !id.equals(leader.instance()) && !observations.node(id).isOfAnotherSystem(state))
+                .flatMap(id -> observations.node(id).lastEnd().stream())
                 .reduce(has, Lsn::max);
         var unreported = best.bytesAheadOf(has) + state.settings().rpoBytes();
         return new PossibleLoss(lagBytes, Optional.of(Math.max(lagBytes, unreported)));
     }
 
     /** The epoch stays in etcd when a lease expires. If that is gone, a valid leader key and a record of lag may have gone with it. */
-    static boolean isEtcdEmptied(Observations seen) {
-        return seen.key() instanceof LeaderKey.Absent absent && absent.epoch().equals(Epoch.NONE);
+    static boolean isEtcdEmptied(Observations observations) {
+        return observations.key() instanceof LeaderKey.Absent absent && absent.epoch().equals(Epoch.NONE);
     }
 
-    private static boolean isOnRecord(Leadership leader, Observations seen) {
-        return seen.key().ahead().filter(leader.instance().value()::equals).isPresent();
+    private static boolean isOnRecord(Leadership leader, Observations observations) {
+        return observations.key().ahead().filter(leader.instance().value()::equals).isPresent();
     }
 
-    private static Optional<PostgresReport> server(Leadership leader, Observations seen) {
-        return seen.node(leader.instance()).word().map(AgentReport::postgres);
+    private static Optional<PostgresReport> server(Leadership leader, Observations observations) {
+        return observations.node(leader.instance()).currentReport().map(AgentReport::postgres);
     }
 }

@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param reportedAt when it arrived
  * @param lastEnd the last end of WAL that it reported; a server that is starting reports none, and has lost nothing
  * @param stoppedSince since when all its reports say that no process of PostgreSQL is left
- * @param lastWellAt when it was last seen accepting writes under a lease
+ * @param lastHealthyAt when it was last seen accepting writes under a lease
  * @param lastHeldAt when it was last seen holding the leader key as a standby, which is all that the leader of a
  *     standby cluster does
  * @param streamingSeenAt on a standby, when it was last seen streaming, confirmed by the primary
@@ -41,12 +41,12 @@ public record NodeView(
         Optional<Instant> reportedAt,
         Optional<Lsn> lastEnd,
         Optional<Instant> stoppedSince,
-        Optional<Instant> lastWellAt,
+        Optional<Instant> lastHealthyAt,
         Optional<Instant> lastHeldAt,
         Optional<Instant> streamingSeenAt,
         Optional<Instant> fencedAt,
         Optional<String> step,
-        Changes changes)
+        ReportChanges changes)
         implements NodeViewBuilder.With {
 
     /** Bytes of WAL that a server applies within about a second. */
@@ -65,7 +65,7 @@ public record NodeView(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Changes.NONE);
+                ReportChanges.NONE);
     }
 
     public NodeView attached(Instant at) {
@@ -91,8 +91,8 @@ public record NodeView(
                 Optional.of(at),
                 next.postgres().position().or(() -> lastEnd),
                 next.postgres().isStopped() ? stoppedSince.or(() -> Optional.of(at)) : Optional.empty(),
-                next.servesWrites() ? Optional.of(at) : lastWellAt,
-                next.holdsAsStandby() ? Optional.of(at) : lastHeldAt,
+                next.servesWrites() ? Optional.of(at) : lastHealthyAt,
+                next.holdsKeyAsStandby() ? Optional.of(at) : lastHeldAt,
                 streamingSeenAt,
                 fencedAt,
                 step,
@@ -112,10 +112,10 @@ public record NodeView(
     /** With what its agent saw before this decider began. */
     public NodeView withWalUnchangedSince(Instant since) {
         return withChanges(
-                new Changes(Optional.of(since), changes.healthAt(), changes.fencedSinceReport(), changes.highest()));
+                new ReportChanges(Optional.of(since), changes.healthAt(), changes.fencedSinceReport(), changes.highest()));
     }
 
-    public NodeView doing(String what) {
+    public NodeView withActivity(String what) {
         return withStep(Optional.of(what));
     }
 
@@ -127,7 +127,7 @@ public record NodeView(
     }
 
     /** The last report, if it came over the agent's current connection. */
-    public Optional<AgentReport> word() {
+    public Optional<AgentReport> currentReport() {
         return switch (contact) {
             case Contact.Attached here ->
                 report.filter(
@@ -184,7 +184,7 @@ public record NodeView(
     }
 
     /** Whether its last report showed a standby that had had a message directly from that server within that time. */
-    public boolean hears(NodeAddress leader, Duration within) {
+    public boolean receivesFrom(NodeAddress leader, Duration within) {
         return streamFrom(leader)
                 .flatMap(upstream -> upstream.silence())
                 .filter(silence -> silence.compareTo(within) < 0)

@@ -167,7 +167,7 @@ public record Observations(
      * from before the last change of the leader key does not count, because it may have acquired the key since. Nor
      * does the lack of a report.
      */
-    public boolean deniesToLead(InstanceId instance, Duration silence, Instant now) {
+    public boolean reportsNoWrites(InstanceId instance, Duration silence, Instant now) {
         var node = node(instance);
         var stale = now.minus(silence);
         return node.isAttached()

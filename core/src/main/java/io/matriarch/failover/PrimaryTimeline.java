@@ -18,17 +18,17 @@ final class PrimaryTimeline {
     private PrimaryTimeline() {}
 
     /** {@code leader} with the timeline against which candidates are judged. */
-    static Leadership applyTo(Leadership leader, ClusterState state, Observations seen) {
+    static Leadership applyTo(Leadership leader, ClusterState state, Observations observations) {
         if (state.isQuorum() || state.isStandby() || state.spentTimeline().isEmpty()) {
             return leader;
         }
-        var node = seen.node(leader.instance());
+        var node = observations.node(leader.instance());
         return node.postgres()
                 .filter(_ -> !node.isOfAnotherSystem(state))
                 .flatMap(PostgresReport::timeline)
                 // The last report over a lost connection may be from before the promotion.
-                .filter(own -> isLater(own, leader) || node.word().isPresent())
-                .or(() -> isPromotionUnreported(leader) ? inferred(leader, state, seen) : Optional.empty())
+                .filter(own -> isLater(own, leader) || node.currentReport().isPresent())
+                .or(() -> isPromotionUnreported(leader) ? inferred(leader, state, observations) : Optional.empty())
                 .filter(timeline -> isLater(timeline, leader))
                 .map(timeline -> leader.withTimeline(timeline))
                 .orElse(leader);
@@ -41,12 +41,12 @@ final class PrimaryTimeline {
     }
 
     /** The timeline of a standby that has followed it; or the reserved one, if a standby has gone past the switch point without it. */
-    private static Optional<Timeline> inferred(Leadership leader, ClusterState state, Observations seen) {
+    private static Optional<Timeline> inferred(Leadership leader, ClusterState state, Observations observations) {
         var ends = state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()))
-                .map(seen::node)
+                .map(observations::node)
                 .filter(node -> node.isRunningStandby() && !node.isOfAnotherSystem(state))
-                .flatMap(node -> node.postgres().flatMap(Changes::endOf).stream())
+                .flatMap(node -> node.postgres().flatMap(ReportChanges::endOf).stream())
                 .toList();
         var hasDiverged = leader.begins()
                 .filter(fork -> ends.stream().anyMatch(end -> !fork.isAtLeast(end.lsn())))

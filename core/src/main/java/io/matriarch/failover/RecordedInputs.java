@@ -31,20 +31,20 @@ public final class RecordedInputs {
     public static List<ClusterEvent> addTo(
             List<ClusterEvent> events,
             ClusterState state,
-            Observations seen,
+            Observations observations,
             Optional<DecisionInputs.Request> request) {
         return events.isEmpty()
                 ? events
                 : events.stream()
                         .map(event -> event instanceof PolicyDecision decision
-                                ? decision.decidedOn(of(state, seen, request))
+                                ? decision.decidedOn(of(state, observations, request))
                                 : event)
                         .toList();
     }
 
     /** The inputs of a decision in a cluster that has a primary. */
-    public static DecisionInputs of(ClusterState state, Observations seen, Optional<DecisionInputs.Request> request) {
-        var leader = PrimaryTimeline.applyTo(state.leader().orElseThrow(), state, seen);
+    public static DecisionInputs of(ClusterState state, Observations observations, Optional<DecisionInputs.Request> request) {
+        var leader = PrimaryTimeline.applyTo(state.leader().orElseThrow(), state, observations);
         return new DecisionInputs(
                 state.settings().rto(),
                 state.settings().rpoBytes(),
@@ -62,11 +62,11 @@ public final class RecordedInputs {
                 request,
                 RecordedObservations.of(
                         state,
-                        seen,
+                        observations,
                         request.filter(DecisionInputs.Request::switchover).isPresent()),
                 Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)),
                 SyncPolicy.of(state.settings()).nodeCount(),
-                state.givenUp().filter(_ -> state.change().isPresent() || Confirmation.followsAbortedPromotion(state)),
+                state.givenUp().filter(_ -> state.change().isPresent() || PrimaryConfirmation.followsAbortedPromotion(state)),
                 state.majorUpgrade()
                         .filter(upgrade ->
                                 state.change().isPresent() && !upgrade.held().isEmpty()),
@@ -110,7 +110,7 @@ public final class RecordedInputs {
                         .orElse(ZonePolicy.NONE)
                         .declaredIn(new SyncPolicy(strict, inputs.syncNodeCount())
                                 .declaredIn(ClusterSettings.defaults()
-                                        .withBounds(inputs.rto(), inputs.rpoBytes())
+                                        .withRtoAndRpo(inputs.rto(), inputs.rpoBytes())
                                         .withNamed(named))),
                 instances,
                 inputs.epoch(),

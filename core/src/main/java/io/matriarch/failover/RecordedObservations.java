@@ -3,12 +3,12 @@ package io.matriarch.failover;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.SlotReport;
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.Epoch;
@@ -31,11 +31,11 @@ public final class RecordedObservations {
      * @param withSlots whether users' replication slots matter, as they do for a switchover; the agents' jobs and
      *     backups are included with them
      */
-    public static Observed of(ClusterState state, Observations seen, boolean withSlots) {
+    public static Observed of(ClusterState state, Observations observations, boolean withSlots) {
         var nodes = state.instances().keySet().stream()
-                .map(id -> node(id, seen.node(id), state.isLedBy(id), withSlots))
+                .map(id -> node(id, observations.node(id), state.isLedBy(id), withSlots))
                 .toList();
-        return new Observed(seen.startedAt(), key(seen.key(), seen.keySince()), seen.recordedEpoch(), nodes);
+        return new Observed(observations.startedAt(), key(observations.key(), observations.keySince()), observations.recordedEpoch(), nodes);
     }
 
     private static Observed.Key key(LeaderKey key, Instant since) {
@@ -82,7 +82,7 @@ public final class RecordedObservations {
                 node.lastEnd(),
                 node.changes().walAt(),
                 node.stoppedSince(),
-                node.lastWellAt().filter(_ -> leads),
+                node.lastHealthyAt().filter(_ -> leads),
                 node.streamingSeenAt(),
                 node.fencedAt(),
                 node.changes().fencedSinceReport(),
@@ -95,7 +95,7 @@ public final class RecordedObservations {
                 node.changes()
                         .highest()
                         .filter(had -> node.postgres()
-                                .flatMap(Changes::endOf)
+                                .flatMap(ReportChanges::endOf)
                                 .filter(has -> has.isBehind(had))
                                 .isPresent()));
     }
@@ -117,9 +117,9 @@ public final class RecordedObservations {
                 server.failure()
                         .filter(_ -> leads
                                 && (!server.isStopped() || server.crashCause().isPresent())),
-                server.supplies().room(),
+                server.supplies().leastFreeBytes(),
                 report.ailment(),
-                report.appeal().filter(appeal -> !appeal.withdrawn()).map(Appeal::leader),
+                report.appeal().filter(appeal -> !appeal.withdrawn()).map(FailsafeRequest::leader),
                 report.probe(),
                 Optional.of(server.userSlots()).filter(slots -> withSlots && !slots.equals(SlotReport.NONE)));
     }
@@ -184,7 +184,7 @@ public final class RecordedObservations {
                 node.streamingSeenAt(),
                 node.fencedAt(),
                 Optional.empty(),
-                new Changes(node.walProgressAt(), Optional.empty(), node.fencedSinceReport(), node.highest()));
+                new ReportChanges(node.walProgressAt(), Optional.empty(), node.fencedSinceReport(), node.highest()));
     }
 
     private static AgentReport restore(
@@ -192,7 +192,7 @@ public final class RecordedObservations {
             Observed.Report report,
             Optional<StorageReport> storage,
             Optional<ArchiveReport> archive) {
-        var disk = report.freeBytes().map(free -> new Supplies.Disk(free, free));
+        var disk = report.freeBytes().map(free -> new ResourceHeadroom.Disk(free, free));
         var server = new PostgresReport(
                 report.state(),
                 report.role(),
@@ -204,7 +204,7 @@ public final class RecordedObservations {
                 List.of(),
                 Optional.empty(),
                 report.failure(),
-                Supplies.UNKNOWN.on(disk, disk),
+                ResourceHeadroom.UNKNOWN.withDisks(disk, disk),
                 report.slots().map(ParameterReport.NONE::with),
                 Optional.empty());
         return new AgentReport(
@@ -222,7 +222,7 @@ public final class RecordedObservations {
                 List.of(),
                 report.failsafeFor()
                         .map(leader ->
-                                new Appeal(leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false)),
+                                new FailsafeRequest(leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false)),
                 archive,
                 report.probe(),
                 Optional.empty(),

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** How long a primary is waited for when only its agent or etcd has failed, so that it is frozen or runs on (ADR 61). */
-record SilentAgent(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+record SilentAgent(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
 
     /** What is left of {@code pg_rto} after a promotion. */
     Duration timeout() {
@@ -20,14 +20,14 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
 
     boolean reportsFreeze() {
         return primary()
-                .word()
+                .currentReport()
                 .filter(report -> FrozenPrimary.isShownBy(report.postgres()))
                 .isPresent();
     }
 
     /** A frozen postmaster's kernel accepts handshakes until its queue is full, and refuses none. */
     boolean mayBeFrozen(LeaderCondition.Unreachable gone) {
-        var standbys = new SynchronousStandbys(state, leader, seen, timings, now);
+        var standbys = new SynchronousStandbys(state, leader, observations, timings, now);
         return leader.epoch().equals(state.epoch())
                 && !standbys.isProbedAs(HostProbe.Result.REFUSED)
                 && (gone.hostAnswers() || standbys.isProbedAs(HostProbe.Result.ACCEPTED));
@@ -45,17 +45,17 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
      */
     private boolean isAboutToThaw(Instant frozenSince) {
         var attached = primary().contact().since();
-        var hasReturned = attached.isAfter(seen.startedAt().plus(timings.tolerance()))
+        var hasReturned = attached.isAfter(observations.startedAt().plus(timings.tolerance()))
                 && !hasLasted(attached, timings.tolerance())
                 && !hasLasted(frozenSince, timeout().plus(timings.promotion().dividedBy(2)));
-        var hasKeyAgain = seen.isHeldBy(leader.instance())
-                && !hasLasted(seen.keySince(), timings.silence())
+        var hasKeyAgain = observations.isHeldBy(leader.instance())
+                && !hasLasted(observations.keySince(), timings.silence())
                 && !hasLasted(frozenSince, state.settings().rto().minus(timings.silence()));
         return primary().isAttached() && (hasReturned || hasKeyAgain);
     }
 
     String reasonToWait() {
-        if (primary().word().filter(FrozenPrimary::isEarly).isPresent()) {
+        if (primary().currentReport().filter(FrozenPrimary::isEarly).isPresent()) {
             return "the primary was frozen before its write deadline and its host is reachable: it has %d s to thaw"
                     .formatted(timeout().toSeconds());
         }
@@ -68,15 +68,15 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
      * decider nor etcd.
      */
     boolean isAbsentTooLong() {
-        return hasHeardOthersFor(timeout())
-                && hasLasted(seen.startedAt(), timeout())
-                && hasLasted(primary().lastWellAt().orElse(seen.startedAt()), timeout())
+        return areOthersConnectedFor(timeout())
+                && hasLasted(observations.startedAt(), timeout())
+                && hasLasted(primary().lastHealthyAt().orElse(observations.startedAt()), timeout())
                 && isLeaseLongExpired();
     }
 
     /** When all agents return, the primary's need not be the first. */
-    boolean hasHeardOthersFor(Duration time) {
-        return seen.attachedSince(state.instances().keySet())
+    boolean areOthersConnectedFor(Duration time) {
+        return observations.attachedSince(state.instances().keySet())
                 .filter(since -> hasLasted(since, time))
                 .isPresent();
     }
@@ -91,16 +91,16 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
     boolean haveAgentsReturnedWithin(Duration time) {
         return !reportsFreeze()
                 && leader.epoch().equals(state.epoch())
-                && seen.attachedSince(state.instances().keySet())
-                        .filter(since -> since.isAfter(seen.startedAt().plus(timings.tolerance())))
+                && observations.attachedSince(state.instances().keySet())
+                        .filter(since -> since.isAfter(observations.startedAt().plus(timings.tolerance())))
                         .filter(since -> !hasLasted(since, time))
                         .isPresent();
     }
 
     /** The last renewal was one TTL before the key expired. */
     private boolean isLeaseLongExpired() {
-        return seen.key() instanceof LeaderKey.Absent
-                && hasLasted(seen.keySince().minus(timings.lease().ttl()), timeout());
+        return observations.key() instanceof LeaderKey.Absent
+                && hasLasted(observations.keySince().minus(timings.lease().ttl()), timeout());
     }
 
     private boolean hasLasted(Instant since, Duration time) {
@@ -108,6 +108,6 @@ record SilentAgent(ClusterState state, Leadership leader, Observations seen, Tim
     }
 
     private NodeView primary() {
-        return seen.node(leader.instance());
+        return observations.node(leader.instance());
     }
 }

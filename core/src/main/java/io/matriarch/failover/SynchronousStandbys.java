@@ -10,7 +10,7 @@ import io.matriarch.protocol.cluster.Membership;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,14 +24,14 @@ final class SynchronousStandbys {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
 
-    SynchronousStandbys(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+    SynchronousStandbys(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.seen = seen;
+        this.observations = observations;
         this.timings = timings;
         this.now = now;
     }
@@ -41,7 +41,7 @@ final class SynchronousStandbys {
      * however long ago its lease has expired.
      */
     boolean areRequired() {
-        return seen.standbysOf(leader.epoch())
+        return observations.standbysOf(leader.epoch())
                 .filter(stored -> !stored.record().inForce().contains(StandbySet.NONE))
                 .isPresent();
     }
@@ -51,62 +51,62 @@ final class SynchronousStandbys {
      * includes the primary's sets.
      */
     Optional<StoredStandbys> record() {
-        return seen.key().standbys().filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
+        return observations.key().standbys().filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
     }
 
     /**
      * The set, if enough standbys can detach and one of them is promotable. Detaching fewer would only cost the primary
      * its standbys.
      */
-    Optional<StoredStandbys> revocable() {
-        return revocableBy(counting());
+    Optional<StoredStandbys> detachable() {
+        return detachableBy(quorumMembers());
     }
 
     /** One whose WAL position is not known yet reports it when it detaches. */
-    private SortedSet<InstanceId> counting() {
-        var counting = new WalTrust(state, seen).counting(reachable());
+    private SortedSet<InstanceId> quorumMembers() {
+        var quorumMembers = new WalTrust(state, observations).quorumMembers(reachable());
         record().ifPresent(stored ->
-                counting.removeIf(id -> seen.node(id).position().isPresent()
-                        && PledgedStandbys.mayBeClonedPredecessor(
-                                state, seen, leader.instance(), id, stored.record())));
-        return counting;
+                quorumMembers.removeIf(id -> observations.node(id).position().isPresent()
+                        && DetachedStandbys.mayBeClonedPredecessor(
+                                state, observations, leader.instance(), id, stored.record())));
+        return quorumMembers;
     }
 
     /** The same whatever their WAL is worth: a damaged standby stops acknowledging like any other. */
     boolean canBeDetached() {
-        return revocableBy(reachable()).isPresent();
+        return detachableBy(reachable()).isPresent();
     }
 
-    private Optional<StoredStandbys> revocableBy(SortedSet<InstanceId> reachable) {
-        return record().filter(stored -> stored.record().isRevokedBy(reachable)).filter(_ -> hasHeir(reachable));
+    private Optional<StoredStandbys> detachableBy(SortedSet<InstanceId> reachable) {
+        return record().filter(stored -> stored.record().isFencedBy(reachable)).filter(_ -> hasCandidate(reachable));
     }
 
-    String arithmetic() {
-        var trust = new WalTrust(state, seen);
-        var counting = counting();
+    String quorumExplanation() {
+        var trust = new WalTrust(state, observations);
+        var quorumMembers = quorumMembers();
         var others = reachable().stream()
-                .filter(id -> !counting.contains(id))
+                .filter(id -> !quorumMembers.contains(id))
                 .map(id -> "%s does not count (%s)"
                         .formatted(id, trust.objection(id).orElse("it may have been cloned and lack commits")))
                 .toList();
-        return others.isEmpty() ? arithmetic(counting) : arithmetic(counting) + "; " + String.join("; ", others);
+        return others.isEmpty() ? quorumExplanation(quorumMembers) : quorumExplanation(quorumMembers) + "; " + String.join("; ", others);
     }
 
-    /** Follows {@link #arithmetic} where only damaged WAL prevents a failover; empty otherwise. */
+    /** Follows {@link #quorumExplanation} where only damaged WAL prevents a failover; empty otherwise. */
     String remedy() {
-        return canBeDetached() && revocable().isEmpty()
+        return canBeDetached() && detachable().isEmpty()
                 ? ". An acknowledged commit may be in WAL that no reachable standby can read: bring back %s, or accept the loss with `matriarch failover %s --force`"
                         .formatted(leader.instance(), state.name())
                 : "";
     }
 
-    private String arithmetic(SortedSet<InstanceId> reachable) {
-        if (!reachable.isEmpty() && !hasHeir(reachable)) {
+    private String quorumExplanation(SortedSet<InstanceId> reachable) {
+        if (!reachable.isEmpty() && !hasCandidate(reachable)) {
             return "no reachable, promotable standby is known to have the primary's WAL";
         }
-        return record().map(stored -> stored.record().arithmetic(reachable))
+        return record().map(stored -> stored.record().describeDetachments(reachable))
                 .orElse(
-                        seen.key() instanceof LeaderKey.Unknown
+                        observations.key() instanceof LeaderKey.Unknown
                                 ? "the synchronous standby set is not available from etcd"
                                 : "the primary has not enabled synchronous replication yet, so no standby is known to have every commit");
     }
@@ -116,11 +116,11 @@ final class SynchronousStandbys {
      * standby is not enough: it would have none to acknowledge its own writes, and may itself be the one that is cut
      * off.
      */
-    boolean isDeserted() {
+    boolean isPrimaryCutOff() {
         var lost = unconnected();
         return lost.size() > 1
                 && witnesses(true).isEmpty()
-                && record().filter(stored -> stored.record().isRevokedBy(lost)).isPresent();
+                && record().filter(stored -> stored.record().isFencedBy(lost)).isPresent();
     }
 
     /** The standbys that have streamed from it and now get no connection to it. One that is merely slow gets its handshake answered. */
@@ -133,18 +133,18 @@ final class SynchronousStandbys {
     }
 
     /** The standbys that receive from the primary, or those that do not. */
-    List<InstanceId> witnesses(boolean hearing) {
+    List<InstanceId> witnesses(boolean receiving) {
         return reachable().stream()
-                .filter(id -> seen.node(id).isRunningStandby())
-                .filter(id -> hearing
+                .filter(id -> observations.node(id).isRunningStandby())
+                .filter(id -> receiving
                         || !state.instance(id).orElseThrow().spec().patroni().nostream())
-                .filter(id -> hears(seen.node(id)) == hearing)
+                .filter(id -> receives(observations.node(id)) == receiving)
                 .toList();
     }
 
-    Stream<InstanceId> counted() {
+    Stream<InstanceId> runningSynchronous() {
         return reachable().stream()
-                .filter(id -> seen.node(id).isRunningStandby())
+                .filter(id -> observations.node(id).isRunningStandby())
                 .filter(id -> record().stream()
                         .flatMap(stored -> stored.record().inForce().stream())
                         .anyMatch(set -> set.standbys().contains(id)));
@@ -155,21 +155,21 @@ final class SynchronousStandbys {
     }
 
     private boolean isProbedAs(HostProbe.Result result, InstanceId standby) {
-        return seen.node(standby).probed(address()).filter(result::equals).isPresent();
+        return observations.node(standby).probed(address()).filter(result::equals).isPresent();
     }
 
     /** A decider that began after the network was cut has only the recorded membership to go by. */
     private boolean hasStreamed(InstanceId standby) {
         var hasJoined = state.instance(standby).orElseThrow().membership() == Membership.JOINED;
-        return seen.node(standby).hasStreamedFrom(leader)
-                || (hasJoined && leader.since().plus(timings.lease().ttl()).isBefore(seen.startedAt()));
+        return observations.node(standby).hasStreamedFrom(leader)
+                || (hasJoined && leader.since().plus(timings.lease().ttl()).isBefore(observations.startedAt()));
     }
 
-    private boolean hasHeir(SortedSet<InstanceId> standbys) {
+    private boolean hasCandidate(SortedSet<InstanceId> standbys) {
         return standbys.stream()
-                .filter(id -> Standing.of(state, id).asCandidate().mayLead())
+                .filter(id -> HostEligibility.of(state, id).asCandidate().mayBePromoted())
                 .anyMatch(id -> record().filter(
-                                stored -> PledgedStandbys.mayBeOfAnotherFork(state, seen, id, stored.record()))
+                                stored -> DetachedStandbys.mayBeOfAnotherFork(state, observations, id, stored.record()))
                         .isEmpty());
     }
 
@@ -177,7 +177,7 @@ final class SynchronousStandbys {
         return state.instances().values().stream()
                 .filter(instance -> instance.task().isEmpty())
                 .map(InstanceState::id)
-                .filter(id -> !id.equals(leader.instance()) && isFresh(seen.node(id)))
+                .filter(id -> !id.equals(leader.instance()) && isFresh(observations.node(id)))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -185,8 +185,8 @@ final class SynchronousStandbys {
         return node.isAttached() && node.reportedAfter(now.minus(timings.silence()));
     }
 
-    private boolean hears(NodeView node) {
-        return node.hears(address(), timings.standbySilence());
+    private boolean receives(NodeView node) {
+        return node.receivesFrom(address(), timings.standbySilence());
     }
 
     private NodeAddress address() {

@@ -52,7 +52,7 @@ public record Timings(
         if (known != null && known.quorum() == quorum && known.rto().equals(rto)) {
             return known.timings();
         }
-        var async = reckon(rto);
+        var async = derive(rto);
         var timings = quorum ? async.forQuorum(rto) : async;
         last = new Known(rto, quorum, timings);
         return timings;
@@ -60,7 +60,7 @@ public record Timings(
 
     /** The timings of durability mode async. */
     public static Timings of(Duration rto) {
-        return of(ClusterSettings.defaults().withBounds(rto, ClusterSettings.DEFAULT_RPO_BYTES));
+        return of(ClusterSettings.defaults().withRtoAndRpo(rto, ClusterSettings.DEFAULT_RPO_BYTES));
     }
 
     /** How long a process or a disk may be late before that is reported or written to the journal: 7 s at the default {@code pg_rto}. */
@@ -96,7 +96,7 @@ public record Timings(
                 lease, gone, gone, QUORUM_EVIDENCE_WAIT, promotion, demotion, restart, stall.plus(lease.ttl()));
     }
 
-    private static Timings reckon(Duration rto) {
+    private static Timings derive(Duration rto) {
         var ttl = 1_000 * Math.max(3, rto.toSeconds() / 3);
         return new Timings(
                 new LeaseTimings(Duration.ofMillis(ttl), bounded(ttl / 10, 200, 2_000), bounded(ttl / 5, 600, 3_000)),

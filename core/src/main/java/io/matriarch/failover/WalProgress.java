@@ -17,23 +17,23 @@ public final class WalProgress {
     private WalProgress() {}
 
     /** Whether {@code end} shows work done since the previous observation, when the WAL ended at {@code before}. */
-    public static boolean isMade(Optional<Lsn> before, Lsn end) {
-        return Changes.isProgress(before, end);
+    public static boolean hasAdvanced(Optional<Lsn> before, Lsn end) {
+        return ReportChanges.isProgress(before, end);
     }
 
     /** For how long there has been none. The time before this decider began counts once it has watched enough, if the primary's agent accounts for it. */
-    static Duration absentFor(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
-        var primary = seen.node(leader.instance());
+    static Duration absentFor(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+        var primary = observations.node(leader.instance());
         // Its agent reports that commits hang only after they have hung for that long.
-        var well = primary.report().filter(AgentReport::commitsHang).isPresent()
-                ? primary.lastWellAt().map(at -> at.minus(timings.tolerance()))
-                : primary.lastWellAt();
-        var moved = state.instances().keySet().stream().flatMap(id -> seen.node(id).changes().walAt().stream());
+        var healthy = primary.report().filter(AgentReport::commitsHang).isPresent()
+                ? primary.lastHealthyAt().map(at -> at.minus(timings.tolerance()))
+                : primary.lastHealthyAt();
+        var moved = state.instances().keySet().stream().flatMap(id -> observations.node(id).changes().walAt().stream());
         var watched = primary.changes()
                 .walAt()
-                .filter(_ -> primary.reportedAfter(seen.startedAt()) && hasWatchedEnough(state, seen, timings, now))
-                .orElse(seen.startedAt());
-        var last = Stream.of(moved, well.stream(), Stream.of(watched, leader.since()))
+                .filter(_ -> primary.reportedAfter(observations.startedAt()) && hasWatchedEnough(state, observations, timings, now))
+                .orElse(observations.startedAt());
+        var last = Stream.of(moved, healthy.stream(), Stream.of(watched, leader.since()))
                 .flatMap(moments -> moments)
                 .max(Comparator.naturalOrder())
                 .orElse(now);
@@ -41,8 +41,8 @@ public final class WalProgress {
     }
 
     /** One failed probe is no hang. An earlier decider's suspicion replaces the watch, if every standby shows where its WAL ends. */
-    private static boolean hasWatchedEnough(ClusterState state, Observations seen, Timings timings, Instant now) {
-        if (!now.isBefore(seen.startedAt().plus(timings.tolerance()))) {
+    private static boolean hasWatchedEnough(ClusterState state, Observations observations, Timings timings, Instant now) {
+        if (!now.isBefore(observations.startedAt().plus(timings.tolerance()))) {
             return true;
         }
         return state.suspicion()
@@ -50,16 +50,16 @@ public final class WalProgress {
                         .isPresent()
                 && state.instances().keySet().stream()
                         .filter(id -> !state.isLedBy(id))
-                        .map(seen::node)
-                        .allMatch(standby -> standby.reportedAfter(seen.startedAt())
+                        .map(observations::node)
+                        .allMatch(standby -> standby.reportedAfter(observations.startedAt())
                                 && standby.postgres()
                                         .flatMap(PostgresReport::position)
                                         .isPresent());
     }
 
     /** Whether there has been none for so long that the primary has to be replaced to keep {@code pg_rto}. */
-    static boolean isHung(ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
-        return absentFor(state, leader, seen, timings, now).compareTo(timings.stall()) >= 0;
+    static boolean isHung(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+        return absentFor(state, leader, observations, timings, now).compareTo(timings.stall()) >= 0;
     }
 
     /** Why a primary whose host answers is not replaced yet. */

@@ -4,7 +4,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.protocol.internal.WalPosition;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -13,19 +13,19 @@ import java.util.TreeSet;
  * How far the WAL positions that members report can be relied on (docs/storage.md). A position says that WAL was once written, not that it can
  * be read; and a member that has lost the end of its WAL reports less than it has acknowledged.
  */
-record WalTrust(ClusterState state, Observations seen) {
+record WalTrust(ClusterState state, Observations observations) {
 
     /** The longest incomplete record that a restart may take off a position without that counting as a loss. */
     private static final long SPLIT_RECORD_BYTES = 256 << 10;
 
     /** Why {@code id} may lack WAL that it has acknowledged. */
     Optional<String> damage(InstanceId id) {
-        return seen.node(id)
+        return observations.node(id)
                 .storage()
                 .damage()
                 .map(WalDamage::sentence)
                 .or(() -> lost(id).map(had -> "it has lost WAL: it had %s and now reports %s"
-                        .formatted(had, seen.node(id).position().orElseThrow())));
+                        .formatted(had, observations.node(id).position().orElseThrow())));
     }
 
     /** Why {@code id} is not promoted where nothing may be lost. */
@@ -35,10 +35,10 @@ record WalTrust(ClusterState state, Observations seen) {
 
     /** Set if it has no complete data directory of this cluster, and so none of the WAL that it has acknowledged. */
     Optional<String> missingData(InstanceId id) {
-        if (seen.node(id).isOfAnotherSystem(state)) {
+        if (observations.node(id).isOfAnotherSystem(state)) {
             return Optional.of("its data directory has a different system identifier");
         }
-        return seen.node(id)
+        return observations.node(id)
                 .postgres()
                 .filter(server -> switch (server.state()) {
                     case ABSENT, CLONING -> true;
@@ -51,24 +51,24 @@ record WalTrust(ClusterState state, Observations seen) {
 
     /** Set if its WAL is not the primary's, so that their positions cannot be compared. */
     Optional<String> divergence(InstanceId id) {
-        return seen.node(id).storage().kept().map(wal -> "it keeps %s, which the primary lacks".formatted(wal.words()));
+        return observations.node(id).storage().kept().map(wal -> "it keeps %s, which the primary lacks".formatted(wal.words()));
     }
 
     /** The position on the primary's timeline that {@code id} has reported before and is now behind. */
     Optional<WalPosition> lost(InstanceId id) {
-        var node = seen.node(id);
+        var node = observations.node(id);
         return node.changes()
                 .highest()
                 .filter(had -> !state.isStandby() && isOnPrimaryTimeline(had))
                 .filter(had -> node.postgres()
-                        .flatMap(Changes::endOf)
+                        .flatMap(ReportChanges::endOf)
                         .filter(has -> has.isBehind(had) && !mayBeSameRecord(has, had))
                         .isPresent());
     }
 
     private boolean isOnPrimaryTimeline(WalPosition position) {
         return state.leader()
-                .map(leader -> PrimaryTimeline.applyTo(leader, state, seen))
+                .map(leader -> PrimaryTimeline.applyTo(leader, state, observations))
                 .filter(leader -> leader.timeline().equals(position.timeline()))
                 .isPresent();
     }
@@ -81,11 +81,11 @@ record WalTrust(ClusterState state, Observations seen) {
 
     /** Whether the position of the stopped {@code primary} is the end of all that it wrote. It is not if a standby has received more. */
     boolean isEndOfWal(InstanceId primary) {
-        var end = seen.node(primary).postgres().flatMap(Changes::endOf);
+        var end = observations.node(primary).postgres().flatMap(ReportChanges::endOf);
         return end.isPresent()
                 && damage(primary).isEmpty()
                 && state.instances().keySet().stream()
-                        .flatMap(id -> seen.node(id).postgres().flatMap(Changes::endOf).stream())
+                        .flatMap(id -> observations.node(id).postgres().flatMap(ReportChanges::endOf).stream())
                         .noneMatch(other -> isOnPrimaryTimeline(other)
                                 && end.get().isBehind(other)
                                 && !mayBeSameRecord(end.get(), other));
@@ -95,21 +95,21 @@ record WalTrust(ClusterState state, Observations seen) {
      * Those of {@code standbys} that count towards a quorum. One with an {@link #objection} counts only if it is known how much it received,
      * and a sound candidate has as much.
      */
-    SortedSet<InstanceId> counting(SortedSet<InstanceId> standbys) {
-        var counting = new TreeSet<>(standbys);
-        counting.removeIf(id -> objection(id).isPresent() && !isCovered(id, standbys));
-        return counting;
+    SortedSet<InstanceId> quorumMembers(SortedSet<InstanceId> standbys) {
+        var quorumMembers = new TreeSet<>(standbys);
+        quorumMembers.removeIf(id -> objection(id).isPresent() && !isCovered(id, standbys));
+        return quorumMembers;
     }
 
     private boolean isCovered(InstanceId damaged, SortedSet<InstanceId> standbys) {
-        var received = seen.node(damaged).postgres().flatMap(Changes::endOf);
+        var received = observations.node(damaged).postgres().flatMap(ReportChanges::endOf);
         return received.isPresent()
                 && lost(damaged).isEmpty()
                 && missingData(damaged).isEmpty()
                 && standbys.stream()
                         .filter(id -> objection(id).isEmpty()
-                                && Standing.of(state, id).asCandidate().mayLead())
-                        .flatMap(id -> seen.node(id).postgres().flatMap(Changes::endOf).stream())
+                                && HostEligibility.of(state, id).asCandidate().mayBePromoted())
+                        .flatMap(id -> observations.node(id).postgres().flatMap(ReportChanges::endOf).stream())
                         .anyMatch(sound -> !sound.isBehind(received.get()));
     }
 }

@@ -17,17 +17,17 @@ public final class Routing {
      * The members that new connections go to.
      *
      * @param leader the primary, if it accepts writes
-     * @param isWell whether a member serves reads: it is the primary, or it streams
+     * @param isHealthy whether a member serves reads: it is the primary, or it streams
      * @param isSynchronous whether a member is a synchronous standby
      */
     public static List<InstanceId> of(
             ServiceSpec service,
             List<Member> members,
             Optional<InstanceId> leader,
-            Predicate<InstanceId> isWell,
+            Predicate<InstanceId> isHealthy,
             Predicate<InstanceId> isSynchronous) {
         var passing = ServiceMembers.of(service, members, leader).stream()
-                .filter(participant -> isWell.test(participant.member().instance()))
+                .filter(participant -> isHealthy.test(participant.member().instance()))
                 .filter(participant -> passes(
                         service,
                         participant.member(),
@@ -47,7 +47,7 @@ public final class Routing {
                 !leads && !member.patroni().noloadbalance() && member.status().isEmpty();
         var path = service.check().replaceFirst("[?].*", "");
         return switch (path) {
-            case String asking when ServiceMembers.ASKS_WHO_LEADS.contains(asking) -> leads;
+            case String asking when ServiceMembers.PRIMARY_CHECKS.contains(asking) -> leads;
             case "/replica" -> replica;
             case "/sync", "/synchronous", "/quorum" -> replica && synchronous;
             case "/async", "/asynchronous" -> replica && !synchronous;

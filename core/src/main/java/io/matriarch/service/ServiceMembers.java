@@ -15,16 +15,16 @@ import java.util.TreeMap;
 public final class ServiceMembers {
 
     /** The checks that only the primary passes. */
-    public static final List<String> ASKS_WHO_LEADS = List.of("/", "/primary", "/leader", "/read-write", "/master");
+    public static final List<String> PRIMARY_CHECKS = List.of("/", "/primary", "/leader", "/read-write", "/master");
 
-    private static final List<String> ASKS_FOR_A_REPLICA =
+    private static final List<String> REPLICA_CHECKS =
             List.of("/replica", "/sync", "/synchronous", "/quorum", "/async", "/asynchronous");
 
     /**
      * Replaces those checks where a pooler forwards to the primary. 404 means that another member is primary: open
      * connections stay, and no new ones are sent.
      */
-    public static final String ASKS_WHO_POOLS_FOR_THE_LEADER = "/pooled-primary";
+    public static final String POOLED_PRIMARY_CHECK = "/pooled-primary";
 
     /**
      * The prefix of any other check where a pooler forwards to its own server. 404 means that the server is away for a
@@ -36,7 +36,7 @@ public final class ServiceMembers {
      * What one agent asks another during a change of primary, with {@code ?epoch=N}. 200 means that its pooler forwards
      * to its own server, and holds the clients until that accepts writes. 404 means that it does not.
      */
-    public static final String ASKS_WHETHER_CLIENTS_ARE_HELD = "/pooled-successor";
+    public static final String POOLED_SUCCESSOR_CHECK = "/pooled-successor";
 
     /** In a check's request: how many primaries that HAProxy can use. While there is one, a standby beyond {@code pg_replica_max_lag} answers 404. */
     public static final String PRIMARIES_UP = "X-Primaries-Up";
@@ -85,8 +85,8 @@ public final class ServiceMembers {
     }
 
     /** Whether the primary never passes its check. */
-    public static boolean isForReplicasAlone(ServiceSpec service) {
-        return ASKS_FOR_A_REPLICA.contains(service.check().replaceFirst("[?].*", ""));
+    public static boolean isReplicaOnly(ServiceSpec service) {
+        return REPLICA_CHECKS.contains(service.check().replaceFirst("[?].*", ""));
     }
 
     /** What {@code pg_role} of a member is now. */

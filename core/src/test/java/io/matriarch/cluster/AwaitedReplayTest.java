@@ -174,7 +174,7 @@ class AwaitedReplayTest {
 
     private List<String> orders() {
         return scene.state().instances().values().stream()
-                .map(member -> Directives.drain(context(), member)
+                .map(member -> AgentTasks.drain(context(), member)
                         .map(order -> order.unblockReplay().isPresent() ? "unblock" : "drain")
                         .orElse(""))
                 .toList();

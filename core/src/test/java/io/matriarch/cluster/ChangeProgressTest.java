@@ -176,6 +176,6 @@ class ChangeProgressTest {
     }
 
     private boolean mayBeTold(Instant now) {
-        return ChangeProgress.mayBeTold(scene.state(), seen, now);
+        return ChangeProgress.maySendAssignments(scene.state(), seen, now);
     }
 }

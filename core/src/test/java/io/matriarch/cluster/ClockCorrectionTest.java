@@ -13,7 +13,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.clock.RecordedTimes;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.TimelineLog;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -30,7 +30,7 @@ class ClockCorrectionTest {
     @ParameterizedTest
     @ValueSource(ints = {-1, 1})
     void recordedTimesMoveAndChosenDatesStay(int hours) {
-        var target = Restoration.to(new RecoveryTarget.Moment(scene.now()));
+        var target = RestoreSpec.to(new RecoveryTarget.Moment(scene.now()));
         scene.happened(InstanceTaskStarted.restore(new OperationId("restore"), Scene.instance(2), target, scene.now()));
         var before = scene.state();
         var by = Duration.ofHours(hours);

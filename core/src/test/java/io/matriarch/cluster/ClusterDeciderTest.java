@@ -83,12 +83,12 @@ class ClusterDeciderTest {
         var before = declared.datedAt(Instant.EPOCH);
         var later = Instant.EPOCH.plus(Duration.ofDays(3));
 
-        var same = declared.asDated(before, later).datedAt(later);
+        var same = declared.keepingDatesOf(before, later).datedAt(later);
         assertThat(same).isEqualTo(before);
         var newer = declared.withRoles(List.of(declared.roles().getFirst().withPasswordRevision(2)))
-                .asDated(before, later)
+                .keepingDatesOf(before, later)
                 .datedAt(later);
-        assertThat(newer.roles().getFirst().more().validUntil()).contains(later.plus(Duration.ofDays(7)));
+        assertThat(newer.roles().getFirst().detailsOrNone().validUntil()).contains(later.plus(Duration.ofDays(7)));
     }
 
     @Test

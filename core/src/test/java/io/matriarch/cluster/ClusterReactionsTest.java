@@ -656,7 +656,7 @@ class ClusterReactionsTest {
         for (var seq = 1; seq <= 3; seq++) {
             assertThat(Assignments.of(scene.state(), instance(seq))).isEqualTo(Assignments.of(before, instance(seq)));
         }
-        assertThat(Directives.work(
+        assertThat(AgentTasks.work(
                         scene.state(),
                         scene.seen(),
                         scene.state().instance(instance(1)).orElseThrow()))

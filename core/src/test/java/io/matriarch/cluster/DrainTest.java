@@ -111,7 +111,7 @@ class DrainTest {
     @Test
     void aSwitchoverFromAFullDiskWaitsForNothing() {
         scene.commanded(SWITCHOVER)
-                .withWalDisk(1, 1 << 20, Optional.of(AgentReport.Ailment.WAL_DISK_FULL))
+                .withWalDisk(1, 1 << 20, Optional.of(AgentReport.HealthCondition.WAL_DISK_FULL))
                 .withClients(1, BUSY);
 
         assertThat(order(1)).isEmpty();
@@ -123,7 +123,7 @@ class DrainTest {
 
     @Test
     void aSwitchoverFromAnAlmostFullDiskWaitsOnlyForItsCheckpoint() {
-        var full = Optional.of(AgentReport.Ailment.WAL_DISK_FULL);
+        var full = Optional.of(AgentReport.HealthCondition.WAL_DISK_FULL);
         scene.commanded(SWITCHOVER)
                 .withWalDisk(1, 100 << 20, full)
                 .withClients(1, BUSY)
@@ -154,7 +154,7 @@ class DrainTest {
         healthy.workEnded(1, healthy.state().change().orElseThrow().operation(), Optional.of("no space left"))
                 .react();
         scene.commanded(SWITCHOVER).workEnded(1, operation(), Optional.of("no space left"));
-        scene.withWalDisk(1, 0, Optional.of(AgentReport.Ailment.WAL_DISK_FULL)).react();
+        scene.withWalDisk(1, 0, Optional.of(AgentReport.HealthCondition.WAL_DISK_FULL)).react();
 
         assertThat(healthy.recorded()).anyMatch(SwitchoverAbandoned.class::isInstance);
         assertThat(last()).isInstanceOf(SwitchoverPrepared.class);
@@ -304,11 +304,11 @@ class DrainTest {
     }
 
     private Optional<DrainOrder> order(int seq) {
-        return Directives.drain(context(), member(seq));
+        return AgentTasks.drain(context(), member(seq));
     }
 
     private Optional<ToAgent.Work> work(int seq) {
-        return Directives.work(scene.state(), scene.seen(), member(seq)).map(ToAgent.Perform::work);
+        return AgentTasks.work(scene.state(), scene.seen(), member(seq)).map(ToAgent.Perform::work);
     }
 
     private InstanceState member(int seq) {

@@ -22,7 +22,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.UpstreamSpec;
@@ -176,7 +176,7 @@ final class GivenUpWalTest {
                 .evolve(new SiteRoleChanged(
                         SiteRecord.of(3, SiteRole.WRITABLE), Optional.of(new Timeline(102)), "promoted", AT));
 
-        assertThat(ranges(state)).isEqualTo("102-" + GivenUp.OPEN + "@0/0");
+        assertThat(ranges(state)).isEqualTo("102-" + DiscardableWal.OPEN + "@0/0");
     }
 
     @Test

@@ -17,7 +17,7 @@ import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.Software;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.util.List;
@@ -69,15 +69,15 @@ final class HostDecisionsTest {
 
     @Test
     void anotherVersionDiffersDespiteAnEqualSampleAndAPassedCheck() {
-        assertThat(NEWER.unlike(OLD)).singleElement().asString().contains("may sort differently", "2.41, not 2.36");
-        assertThat(CHECKED.unlike(OLD)).isEqualTo(NEWER.unlike(OLD));
-        assertThat(OLD.unlike(CHECKED)).hasSize(1);
-        assertThat(CHECKED.unlikeItsData()).isEqualTo(NEWER.unlikeItsData());
+        assertThat(NEWER.differencesFrom(OLD)).singleElement().asString().contains("may sort differently", "2.41, not 2.36");
+        assertThat(CHECKED.differencesFrom(OLD)).isEqualTo(NEWER.differencesFrom(OLD));
+        assertThat(OLD.differencesFrom(CHECKED)).hasSize(1);
+        assertThat(CHECKED.differencesFromItsData()).isEqualTo(NEWER.differencesFromItsData());
         assertThat(successor(afterHostLoss(CHECKED).hostVanishes(3).react())).isEmpty();
-        assertThat(REORDERED.unlike(OLD)).hasSize(1);
-        assertThat(NEWER.unlike(NEWER)).isEmpty();
-        assertThat(LACKING.unlike(LACKING)).isEmpty();
-        assertThat(NEWER.unlikeItsData()).singleElement().asString().contains("built with 2.36");
+        assertThat(REORDERED.differencesFrom(OLD)).hasSize(1);
+        assertThat(NEWER.differencesFrom(NEWER)).isEmpty();
+        assertThat(LACKING.differencesFrom(LACKING)).isEmpty();
+        assertThat(NEWER.differencesFromItsData()).singleElement().asString().contains("built with 2.36");
     }
 
     @Test
@@ -99,7 +99,7 @@ final class HostDecisionsTest {
             assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
                     .isInstanceOf(Decision.Refused.class)
                     .asString()
-                    .contains(software.unlike(OLD));
+                    .contains(software.differencesFrom(OLD));
             assertThat(scene.decide(ask(2, new HostRequest.Promote()))).isInstanceOf(Decision.Accepted.class);
         }
     }
@@ -202,7 +202,7 @@ final class HostDecisionsTest {
         var software = Software.of(List.of("missing|library auto_explain", Software.Missing.LOGIN.row("app")));
 
         assertThat(software.ignoring(Software.Missing.LOCALE)).isEqualTo(software);
-        assertThat(software.ignoring(Software.Missing.LIBRARY).unlikeItsData())
+        assertThat(software.ignoring(Software.Missing.LIBRARY).differencesFromItsData())
                 .containsExactly("lacks the locale or a library of database app");
     }
 
@@ -224,7 +224,7 @@ final class HostDecisionsTest {
                 .standbyAt(3, END)
                 .commanded(ask(2, new HostRequest.Replace(instance(4), new NodeAddress("10.9.9.9"))));
 
-        var standing = Standing.of(scene.state(), instance(2));
+        var standing = HostEligibility.of(scene.state(), instance(2));
         assertThat(standing.member().hostOrNone().phase()).isEqualTo(HostWork.Phase.BUILDING);
         assertThat(standing.needsConsent()).isTrue();
     }
@@ -242,7 +242,7 @@ final class HostDecisionsTest {
                     .withStorage(2, surveyed)
                     .react();
 
-            assertThat(Standing.of(scene.state(), instance(2))
+            assertThat(HostEligibility.of(scene.state(), instance(2))
                             .member()
                             .hostOrNone()
                             .phase())

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.job.DrillHistory;
-import io.matriarch.cluster.internal.job.JobDirectives;
+import io.matriarch.cluster.internal.job.JobAssignments;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ArchiveGapFound;
 import io.matriarch.protocol.event.ClusterReconfigured;
@@ -26,9 +26,9 @@ import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.DrillSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,7 @@ final class IntegrityDecisionsTest {
     private static Scene withBackups(BackupSpec backups) {
         var scene = Scene.aCluster();
         return scene.happened(new ClusterReconfigured(
-                scene.state().settings().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups))), scene.now()));
+                scene.state().settings().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups))), scene.now()));
     }
 
     @Test
@@ -264,12 +264,12 @@ final class IntegrityDecisionsTest {
         var present = scene.state().system();
         scene.commanded(new ClusterCommand.Restore(
                 Optional.of(instance(2)),
-                new Restoration(
+                new RestoreSpec(
                         new RecoveryTarget.EndOfBackup(),
                         Optional.empty(),
                         Optional.empty(),
                         false,
-                        old.map(system -> new Restoration.Source(system, 14)),
+                        old.map(system -> new RestoreSpec.Source(system, 14)),
                         Optional.empty())));
         scene.workEnded(
                         2,
@@ -300,7 +300,7 @@ final class IntegrityDecisionsTest {
     }
 
     private JobOrders orders(int seq) {
-        return JobDirectives.of(context(scene)).getOrDefault(instance(seq), JobOrders.NONE);
+        return JobAssignments.of(context(scene)).getOrDefault(instance(seq), JobOrders.NONE);
     }
 
     private void answer(int seq, JobResult result) {

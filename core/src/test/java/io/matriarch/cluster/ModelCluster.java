@@ -17,7 +17,7 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -38,7 +38,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
@@ -86,9 +86,9 @@ public final class ModelCluster {
     static ClusterSpec declaration(boolean quorum) {
         var usual = Scene.declaration();
         var settings = usual.settings()
-                .withBounds(
+                .withRtoAndRpo(
                         usual.settings().rto(), quorum ? 0 : usual.settings().rpoBytes())
-                .withPeriphery(Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL)));
+                .withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(BackupSpec.LOCAL)));
         return new ClusterSpec(usual.name(), settings, usual.instances());
     }
 
@@ -254,7 +254,7 @@ public final class ModelCluster {
         Assignments.of(state, host.id)
                 .filter(goal -> !goal.epoch().isBefore(host.accepted))
                 .ifPresent(goal -> pursue(host, goal));
-        Directives.work(state, seen, state.instance(host.id).orElseThrow())
+        AgentTasks.work(state, seen, state.instance(host.id).orElseThrow())
                 .ifPresent(
                         work -> host.outcomes = List.of(new AgentReport.Outcome(work.operation(), Optional.empty())));
         if (UpgradeOrders.outstanding(state).get(host.id) instanceof UpgradeMessage.Order order
@@ -347,7 +347,7 @@ public final class ModelCluster {
                 host.outcomes,
                 Optional.empty(),
                 host.pledged,
-                Optional.of(AgentReport.Ailment.COMMITS_WAIT).filter(_ -> host.runsAsPrimary() && commitsWait(host)),
+                Optional.of(AgentReport.HealthCondition.COMMITS_WAIT).filter(_ -> host.runsAsPrimary() && commitsWait(host)),
                 Handover.keepsHandsOff(state, host.id) ? List.of(AgentReport.HANDS_OFF) : List.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -357,14 +357,14 @@ public final class ModelCluster {
         if (Handover.keepsHandsOff(state, host.id)) {
             report = report.withConditions(Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
         }
-        seen = Reports.add(state, seen, host.id, report, now);
+        seen = ReportIntake.add(state, seen, host.id, report, now);
     }
 
     private ParameterReport parameters() {
-        var contents = new ContentsReport(
+        var contents = new DatabaseObjectsReport(
                 "", List.of(), state.rotation().map(rotation -> rotation.step().mark()));
         return new ParameterReport(
-                Optional.of(state.settings().parameterMark()),
+                Optional.of(state.settings().parameterDigest()),
                 new TreeMap<>(),
                 List.of(),
                 new TreeMap<>(),

@@ -26,7 +26,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
 import io.matriarch.protocol.internal.host.HostWork;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -235,7 +235,7 @@ final class NonStrictOperationsTest {
     }
 
     private static HostWork.Phase phaseOf(Scene scene, int seq) {
-        return Standing.of(scene.state(), instance(seq)).member().hostOrNone().phase();
+        return HostEligibility.of(scene.state(), instance(seq)).member().hostOrNone().phase();
     }
 
     private static Scene cluster() {

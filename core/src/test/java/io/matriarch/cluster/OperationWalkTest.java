@@ -24,7 +24,7 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -87,7 +87,7 @@ final class OperationWalkTest {
                 new ClusterCommand.CancelSchedule(new OperationId("op-1")),
                 new ClusterCommand.AbortRestart(),
                 new ClusterCommand.Backup(BackupType.FULL),
-                new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal())),
+                new ClusterCommand.Restore(Optional.empty(), RestoreSpec.to(new RecoveryTarget.EndOfWal())),
                 new ClusterCommand.Rotate(),
                 new ClusterCommand.Host(
                         Scene.instance(2),

@@ -251,7 +251,7 @@ final class PlansTest {
         var scene = Scene.aCluster();
         var settings = scene.state().settings();
         scene.happened(new ClusterReconfigured(
-                settings.withPeriphery(settings.around().withBackups(Optional.of(BackupSpec.LOCAL))), scene.now()));
+                settings.withPeriphery(settings.sidecars().withBackups(Optional.of(BackupSpec.LOCAL))), scene.now()));
         var replace = new ClusterCommand.Host(
                 instance(1), new HostRequest.Replace(instance(4), new NodeAddress("10.9.9.9")), false);
 

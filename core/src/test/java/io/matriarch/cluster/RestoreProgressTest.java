@@ -17,9 +17,9 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.testing.Scene;
 import java.time.Duration;
 import java.util.List;
@@ -29,13 +29,13 @@ import org.junit.jupiter.api.Test;
 /** From the restore command to the promotion of the restored data. */
 class RestoreProgressTest {
 
-    private static final Restoration BEFORE = Restoration.to(new RecoveryTarget.RestorePoint("before"));
+    private static final RestoreSpec BEFORE = RestoreSpec.to(new RecoveryTarget.RestorePoint("before"));
     private static final ClusterCommand RESTORE = new ClusterCommand.Restore(Optional.empty(), BEFORE);
 
     private static Scene withBackups() {
         var scene = aCluster();
         var settings =
-                scene.state().settings().withPeriphery(Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL)));
+                scene.state().settings().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(BackupSpec.LOCAL)));
         return scene.happened(new ClusterReconfigured(settings, scene.now()));
     }
 
@@ -53,7 +53,7 @@ class RestoreProgressTest {
         var scene = withBackups().commanded(RESTORE);
         var instance = scene.state().instance(instance(1)).orElseThrow();
 
-        assertThat(Directives.work(scene.state(), scene.seen(), instance))
+        assertThat(AgentTasks.work(scene.state(), scene.seen(), instance))
                 .contains(
                         new ToAgent.Perform(operation(scene), new Epoch(1), ToAgent.Work.RESTORE, Optional.of(BEFORE)));
         assertThat(scene.react().recorded()).last().isInstanceOf(InstanceTaskStarted.class);

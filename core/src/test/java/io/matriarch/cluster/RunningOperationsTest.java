@@ -17,7 +17,7 @@ import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -31,7 +31,7 @@ final class RunningOperationsTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final ClusterCommand RESTORE =
-            new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal()));
+            new ClusterCommand.Restore(Optional.empty(), RestoreSpec.to(new RecoveryTarget.EndOfWal()));
     private static final UpgradeRequest TO_18 =
             new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE);
     private static final ClusterCommand UPGRADE = new ClusterCommand.UpgradeMajor(TO_18);
@@ -84,7 +84,7 @@ final class RunningOperationsTest {
 
         assertThat(cluster.runFor(Duration.ofSeconds(4)).operations()).isEmpty();
         assertThat(cluster.journal()).asString().contains("a reinit that has begun on the host goes on");
-        assertThat(Directives.cancellation(cluster.state(), NodeView.unseen(Instant.EPOCH), sent))
+        assertThat(AgentTasks.cancellation(cluster.state(), NodeView.unseen(Instant.EPOCH), sent))
                 .contains(new ToAgent.Cancel(sent.operation()));
     }
 

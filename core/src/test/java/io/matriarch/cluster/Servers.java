@@ -80,7 +80,7 @@ public final class Servers {
                 .orElseThrow();
         var server = last.postgres();
         var parameters = new ParameterReport(
-                Optional.of(scene.state().settings().parameterMark()),
+                Optional.of(scene.state().settings().parameterDigest()),
                 new TreeMap<>(pending.contains(seq) ? Map.of("shared_buffers", "128MB") : Map.of()),
                 List.of(),
                 new TreeMap<>());

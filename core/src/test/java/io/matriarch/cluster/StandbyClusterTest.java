@@ -123,7 +123,7 @@ class StandbyClusterTest {
         var settings = scene.state().settings().withParameters(new TreeMap<>(Map.of("shared_buffers", "2GB")));
         scene.commanded(new ClusterCommand.Apply(
                 new ClusterSpec(Scene.CLUSTER, settings, Scene.declaration().instances())));
-        var mark = Optional.of(scene.state().settings().parameterMark());
+        var mark = Optional.of(scene.state().settings().parameterDigest());
         for (var seq = 1; seq <= 3; seq++) {
             var pending = new TreeMap<>(seq == 1 ? Map.of("shared_buffers", "2GB") : Map.of());
             scene.withParameters(seq, new ParameterReport(mark, pending, List.of(), new TreeMap<>()));
@@ -138,7 +138,7 @@ class StandbyClusterTest {
     @Test
     void whatItsMembersKeepForTheirUpstreamRestartsNobody() {
         var scene = aStandbyClusterOf(OUTSIDE);
-        var mark = Optional.of(scene.state().settings().parameterMark());
+        var mark = Optional.of(scene.state().settings().parameterDigest());
         for (var seq = 1; seq <= 3; seq++) {
             scene.withParameters(
                     seq, new ParameterReport(mark, new TreeMap<>(), List.of("max_connections"), new TreeMap<>()));
@@ -196,7 +196,7 @@ class StandbyClusterTest {
 
     @Test
     void inQuorumModeItsLeaderIsTriedAgainAlthoughAllHaveFollowedTheUpstreamToALaterTimeline() {
-        var quorum = Scene.declaration().settings().withBounds(Duration.ofSeconds(30), 0);
+        var quorum = Scene.declaration().settings().withRtoAndRpo(Duration.ofSeconds(30), 0);
         var scene = aStandbyClusterOf(OUTSIDE, quorum);
         var declared = Scene.declaration();
         scene.commanded(new ClusterCommand.Apply(new ClusterSpec(declared.name(), quorum, declared.instances())));
@@ -321,7 +321,7 @@ class StandbyClusterTest {
         var settings = Scene.declaration().settings();
         var declared = new ClusterSpec(
                 Scene.CLUSTER,
-                settings.withInterior(settings.inside().from(OUTSIDE)),
+                settings.withInterior(settings.databaseSettings().from(OUTSIDE)),
                 Scene.declaration().instances());
         assertThat(aCluster().decide(new ClusterCommand.Apply(declared)))
                 .isInstanceOfSatisfying(

@@ -106,7 +106,7 @@ final class StandbySiteTest {
     @Test
     void theNextCandidateOfAForcedPromotionIsOnTheLatestTimelineToo() {
         var quorum = Scene.aStandbyClusterOf(
-                new UpstreamSpec(PEER, 5432), scene.state().settings().withBounds(Duration.ofSeconds(30), 0));
+                new UpstreamSpec(PEER, 5432), scene.state().settings().withRtoAndRpo(Duration.ofSeconds(30), 0));
         quorum.withSite(1, site(false)).commanded(promote(SiteRequest.Force.WITHOUT_PRIMARY));
         quorum.hostVanishes(1).leaseRunsOut();
 

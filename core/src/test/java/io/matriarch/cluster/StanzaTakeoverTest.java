@@ -10,12 +10,12 @@ import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Interior;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.PitrSource;
 import io.matriarch.protocol.spec.ParameterChange;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.testing.Scene;
 import java.util.List;
 import java.util.Optional;
@@ -27,12 +27,12 @@ class StanzaTakeoverTest {
             new ClusterCommand.Backup(BackupType.FULL, Optional.of("its WAL is a day old"));
 
     private static ClusterSettings copy(boolean archive) {
-        var origin = new Origin(
-                Scene.CLUSTER, Restoration.to(new RecoveryTarget.EndOfWal()), Optional.of(archive), Optional.empty());
+        var origin = new PitrSource(
+                Scene.CLUSTER, RestoreSpec.to(new RecoveryTarget.EndOfWal()), Optional.of(archive), Optional.empty());
         return Scene.declaration()
                 .settings()
-                .withPeriphery(Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL)))
-                .withInterior(new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin)));
+                .withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(BackupSpec.LOCAL)))
+                .withInterior(new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(origin)));
     }
 
     private static Scene aSilentCopy() {
@@ -46,7 +46,7 @@ class StanzaTakeoverTest {
     }
 
     private static boolean archives(Scene scene) {
-        return scene.state().settings().inside().origin().orElseThrow().archives();
+        return scene.state().settings().databaseSettings().origin().orElseThrow().archives();
     }
 
     @Test
@@ -71,22 +71,22 @@ class StanzaTakeoverTest {
     @Test
     void onlyAnInventoryThatSaysSoGivesACopyItsBackgroundWorkers() {
         var with = copy(false);
-        var without = with.withInterior(new Interior(
+        var without = with.withInterior(new DatabaseSettings(
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                with.inside().origin().map(origin -> origin.withWorkers(false))));
-        var noOrigin = Scene.declaration().settings().withPeriphery(with.around());
+                with.databaseSettings().origin().map(origin -> origin.withWorkers(false))));
+        var noOrigin = Scene.declaration().settings().withPeriphery(with.sidecars());
         var scene = Scene.aCluster();
         scene.happened(new ClusterReconfigured(without, scene.now())).commanded(TAKE_OVER);
 
-        assertThat(scene.state().settings().inside().runsWorkers()).isFalse();
-        assertThat(noOrigin.asDated(without, scene.now()).inside().runsWorkers())
+        assertThat(scene.state().settings().databaseSettings().runsWorkers()).isFalse();
+        assertThat(noOrigin.keepingDatesOf(without, scene.now()).databaseSettings().runsWorkers())
                 .isFalse();
-        assertThat(with.asDated(without, scene.now()).inside().runsWorkers()).isTrue();
-        assertThat(without.asDated(with, scene.now()).inside().runsWorkers()).isTrue();
+        assertThat(with.keepingDatesOf(without, scene.now()).databaseSettings().runsWorkers()).isTrue();
+        assertThat(without.keepingDatesOf(with, scene.now()).databaseSettings().runsWorkers()).isTrue();
         assertThat(ParameterChange.of(without, with).readAtStart()).containsExactly("max_worker_processes");
-        assertThat(with.parameterMark()).isNotEqualTo(without.parameterMark());
+        assertThat(with.parameterDigest()).isNotEqualTo(without.parameterDigest());
     }
 
     @Test

@@ -44,9 +44,9 @@ class SteadyClockTest {
 
     @Test
     void isAfterWhatAClockThatWasAheadHasSaid() {
-        clock.isAfter(NOON.plusSeconds(30));
+        clock.advanceTo(NOON.plusSeconds(30));
         assertThat(clock.instant()).isEqualTo(NOON.plusSeconds(30));
-        clock.isAfter(NOON.plusSeconds(20));
+        clock.advanceTo(NOON.plusSeconds(20));
         assertThat(clock.instant()).isEqualTo(NOON.plusSeconds(30));
         pass(10);
         assertThat(clock.instant()).isEqualTo(NOON.plusSeconds(39));

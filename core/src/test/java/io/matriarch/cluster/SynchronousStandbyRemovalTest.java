@@ -68,7 +68,7 @@ final class SynchronousStandbyRemovalTest {
     }
 
     private Optional<ToAgent.Work> work() {
-        return Directives.work(
+        return AgentTasks.work(
                         scene.state(),
                         scene.seen(),
                         scene.state().instance(instance(3)).orElseThrow())

@@ -5,7 +5,7 @@ import static io.matriarch.testing.Scene.aQuorumCluster;
 import static io.matriarch.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.CascadingReplication;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -118,7 +118,7 @@ class TagsTest {
         assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(3)))))
                 .isInstanceOf(Decision.Refused.class);
         // Nor when no other standby is left to acknowledge the commits of the next primary.
-        assertThat(scene.state().standbysUnder(instance(2)).standbys()).containsExactly(instance(1));
+        assertThat(scene.state().standbysAfterPromotionOf(instance(2)).standbys()).containsExactly(instance(1));
     }
 
     @Test
@@ -202,7 +202,7 @@ class TagsTest {
 
     private static Assignment.Follow toldToThird(Scene scene, Optional<Assignment> before) {
         var wanted = Assignments.of(scene.state(), instance(3)).orElseThrow();
-        return (Assignment.Follow) Relays.asSoonAsTheyFollow(scene.state(), wanted, before, scene.seen());
+        return (Assignment.Follow) CascadingReplication.directUntilUpstreamStreams(scene.state(), wanted, before, scene.seen());
     }
 
     @Test

@@ -112,7 +112,7 @@ class DelayedFailoverTest {
     @Test
     void replacesAReturnedPrimaryThatItsStandbysStillCannotReach() {
         assertThat(cutOff(returnedJustInTime(), 5_000).waitingAt(1, END).assessed())
-                .isInstanceOf(Assessment.Revoke.class);
+                .isInstanceOf(Assessment.Detach.class);
     }
 
     @Test
@@ -121,13 +121,13 @@ class DelayedFailoverTest {
                         .attached(1)
                         .postgresCrashes(1, END)
                         .assessed())
-                .isInstanceOf(Assessment.Revoke.class);
+                .isInstanceOf(Assessment.Detach.class);
         assertThat(unreachableForTwoOfEightSeconds()
                         .silentStandbyAt(2, END, HostProbe.Result.REFUSED)
                         .assessed())
-                .isInstanceOf(Assessment.Revoke.class);
+                .isInstanceOf(Assessment.Detach.class);
         assertThat(unreachableForTwoOfEightSeconds().fencedOverSsh(1).assessed())
-                .isInstanceOf(Assessment.Revoke.class);
+                .isInstanceOf(Assessment.Detach.class);
     }
 
     @Test

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.matriarch.failover.Assessment.Need;
-import io.matriarch.protocol.agent.AgentReport.Ailment;
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
@@ -78,7 +78,7 @@ class FailoverPolicyTest {
                 .leaseRunsOut()
                 .after(A_MOMENT)
                 .cutOffStandbyAt(2, "0/3000200")
-                .withWalDisk(2, 0, Optional.of(Ailment.WAL_DISK_FULL))
+                .withWalDisk(2, 0, Optional.of(HealthCondition.WAL_DISK_FULL))
                 .cutOffStandbyAt(3, "0/3000100");
         assertPromotes(scene, 3);
         assertPromotes(scene.hostVanishes(3), 2);
@@ -275,8 +275,8 @@ class FailoverPolicyTest {
         assertPromotes(scene.attached(2).after(A_MOMENT).cutOffStandbyAt(2, "0/3000500"), 2);
     }
 
-    private static Appeal appeal() {
-        return new Appeal(instance(1), new Epoch(1), 4711, 1, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
+    private static FailsafeRequest appeal() {
+        return new FailsafeRequest(instance(1), new Epoch(1), 4711, 1, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
     }
 
     @Test

@@ -109,7 +109,7 @@ class ZonesTest {
         var scene = settled("aaa", REQUIRE, "");
 
         assertThat(scene.state().standbys()).isEqualTo(set(2, 3));
-        assertThat(scene.state().standbysUnder(instance(2))).isEqualTo(set(3));
+        assertThat(scene.state().standbysAfterPromotionOf(instance(2))).isEqualTo(set(3));
     }
 
     @Test
@@ -137,7 +137,7 @@ class ZonesTest {
         assertThat(required.standbys()).contains(set(1));
         assertThat(preferred.standbys()).contains(set(3));
         var state = settled("abb", REQUIRE, "").state();
-        assertThat(state.standbysUnder(instance(2))).as("in a forced failover").isEqualTo(set(1));
+        assertThat(state.standbysAfterPromotionOf(instance(2))).as("in a forced failover").isEqualTo(set(1));
         assertThat(Zones.of(state).afterSwitchover(instance(1), instance(2))).isEqualTo(set(1));
     }
 

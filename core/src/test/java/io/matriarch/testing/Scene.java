@@ -9,8 +9,8 @@ import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.StoredStandbys;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.AgentReport.Ailment;
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.HostProbe;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
@@ -19,7 +19,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.PostgresReport.Upstream;
 import io.matriarch.protocol.agent.StandbyName;
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.StandbyRecord;
@@ -145,7 +145,7 @@ public final class Scene {
     public static Scene aStandbyClusterOf(UpstreamSpec upstream, ClusterSettings settings) {
         var scene = new Scene();
         var history = historyOfAWellCluster();
-        var declared = settings.withInterior(settings.inside().from(upstream));
+        var declared = settings.withInterior(settings.databaseSettings().from(upstream));
         scene.happenedQuietly(new ClusterRegistered(CLUSTER, declared, scene.now));
         history.stream().skip(1).forEach(scene::happenedQuietly);
         scene.leaderKeyHeldBy(1);
@@ -343,7 +343,7 @@ public final class Scene {
 
     /** A primary under its lease that answers, and whose commits do not return. */
     public Scene hangingAt(int seq, String lsn) {
-        return ailingAt(seq, lsn, Ailment.COMMITS_HANG);
+        return ailingAt(seq, lsn, HealthCondition.COMMITS_HANG);
     }
 
     /** No acknowledgement beyond that reaches the leader. */
@@ -354,7 +354,7 @@ public final class Scene {
 
     /** The same, for want of standbys. */
     public Scene waitingAt(int seq, String lsn) {
-        return ailingAt(seq, lsn, Ailment.COMMITS_WAIT);
+        return ailingAt(seq, lsn, HealthCondition.COMMITS_WAIT);
     }
 
     /** What that primary said last, and that these standbys do not keep up. */
@@ -368,14 +368,14 @@ public final class Scene {
 
     /** What it said last, and that etcd does not hear it. */
     public Scene outOfReachOfEtcd(int seq) {
-        return said(seq, Optional.of(Ailment.OUT_OF_REACH_OF_ETCD), Optional.empty());
+        return said(seq, Optional.of(HealthCondition.OUT_OF_REACH_OF_ETCD), Optional.empty());
     }
 
     public Scene lastReplayedACommitLongAgo(int seq) {
-        return said(seq, Optional.of(Ailment.FAR_BEHIND), Optional.empty());
+        return said(seq, Optional.of(HealthCondition.FAR_BEHIND), Optional.empty());
     }
 
-    private Scene ailingAt(int seq, String lsn, Ailment ailment) {
+    private Scene ailingAt(int seq, String lsn, HealthCondition ailment) {
         var before = seen;
         primaryAt(seq, lsn);
         seen = before;
@@ -383,12 +383,12 @@ public final class Scene {
     }
 
     /** What it said last, and that much room for WAL. */
-    public Scene withWalDisk(int seq, long freeBytes, Optional<Ailment> ailment) {
+    public Scene withWalDisk(int seq, long freeBytes, Optional<HealthCondition> ailment) {
         var last = lastReport(seq);
-        var disk = Optional.of(new Supplies.Disk(freeBytes, 1L << 40));
+        var disk = Optional.of(new ResourceHeadroom.Disk(freeBytes, 1L << 40));
         return said(
                 seq,
-                last.postgres().withSupplies(new Supplies(Optional.empty(), disk, disk, Optional.empty())),
+                last.postgres().withSupplies(new ResourceHeadroom(Optional.empty(), disk, disk, Optional.empty())),
                 ailment,
                 Optional.empty());
     }
@@ -401,7 +401,7 @@ public final class Scene {
         return said(
                 seq,
                 server.withSupplies(server.supplies().with(new DiskReport(List.of(volume), false, List.of()))),
-                Optional.of(Ailment.WAL_DISK_FULL).filter(_ -> volume.almostFull()),
+                Optional.of(HealthCondition.WAL_DISK_FULL).filter(_ -> volume.almostFull()),
                 Optional.empty());
     }
 
@@ -428,11 +428,11 @@ public final class Scene {
     }
 
     /** What it said last, and this appeal, its own or another's. */
-    public Scene appealing(int seq, Appeal appeal) {
+    public Scene appealing(int seq, FailsafeRequest appeal) {
         return said(seq, lastReport(seq).ailment(), Optional.of(appeal));
     }
 
-    private Scene said(int seq, Optional<Ailment> ailment, Optional<Appeal> appeal) {
+    private Scene said(int seq, Optional<HealthCondition> ailment, Optional<FailsafeRequest> appeal) {
         return said(seq, lastReport(seq).postgres(), ailment, appeal);
     }
 
@@ -441,12 +441,12 @@ public final class Scene {
         return said(seq, last.postgres(), last.ailment(), last.appeal(), List.of(trouble));
     }
 
-    private Scene said(int seq, PostgresReport server, Optional<Ailment> ailment, Optional<Appeal> appeal) {
+    private Scene said(int seq, PostgresReport server, Optional<HealthCondition> ailment, Optional<FailsafeRequest> appeal) {
         return said(seq, server, ailment, appeal, Condition.in(lastReport(seq)));
     }
 
     private Scene said(
-            int seq, PostgresReport server, Optional<Ailment> ailment, Optional<Appeal> appeal, List<Condition> conditions) {
+            int seq, PostgresReport server, Optional<HealthCondition> ailment, Optional<FailsafeRequest> appeal, List<Condition> conditions) {
         var last = lastReport(seq);
         var report = new AgentReport(
                 last.sequence(),
@@ -460,7 +460,7 @@ public final class Scene {
                 last.obstacle(),
                 last.pledged(),
                 ailment,
-                conditions.stream().map(Condition::trouble).toList(),
+                conditions.stream().map(Condition::legacyText).toList(),
                 appeal,
                 last.archive()).withConditions(Optional.of(conditions).filter(all -> !all.isEmpty()));
         reports.put(instance(seq), report);

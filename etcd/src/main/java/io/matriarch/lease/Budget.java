@@ -6,8 +6,8 @@ import java.time.Duration;
 /** The time that is left of a caller's timeout. */
 record Budget(Ticker ticker, long endNanos) {
 
-    static Budget of(Ticker ticker, Duration patience) {
-        return new Budget(ticker, ticker.nanos() + patience.toNanos());
+    static Budget of(Ticker ticker, Duration timeout) {
+        return new Budget(ticker, ticker.nanos() + timeout.toNanos());
     }
 
     /** Never negative. */

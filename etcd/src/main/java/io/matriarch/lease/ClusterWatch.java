@@ -91,14 +91,14 @@ final class ClusterWatch implements LeaderWatch.Subscription {
     /** Called by the group's thread with the reply to {@link #reads}. */
     void onReply(EtcdReply<EtcdTransaction.Answer> read, long nowNanos) {
         var reply = LeaderTransactions.unlessMoved(read);
-        WatchRule.told(reply, nowNanos - answeredNanos).ifPresent(this::tell);
+        WatchRule.toReport(reply, nowNanos - answeredNanos).ifPresent(this::notifyListener);
         if (reply instanceof EtcdReply.Answer) {
             answeredNanos = nowNanos;
         }
     }
 
     // An exception from a listener must not end the watch.
-    private void tell(LeaderKey key) {
+    private void notifyListener(LeaderKey key) {
         if (closed) {
             return;
         }

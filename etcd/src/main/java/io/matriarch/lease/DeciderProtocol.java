@@ -70,41 +70,41 @@ public final class DeciderProtocol {
     }
 
     /** Reads all keys. */
-    public LeaseStep<Optional<DeciderView>> read() {
+    public EtcdStep<Optional<DeciderView>> read() {
         return transact(List.of(), List.of());
     }
 
     /** Reads only the decider key; true if an orchestrator holds it. */
-    public LeaseStep<Optional<Boolean>> isOrchestrated() {
-        return new LeaseStep.Transact<>(
+    public EtcdStep<Optional<Boolean>> isOrchestrated() {
+        return new EtcdStep.Transact<>(
                 LeaderTransactions.readOne(keys.decider()),
-                reply -> new LeaseStep.Done<>(answer(reply)
+                reply -> new EtcdStep.Done<>(answer(reply)
                         .map(read -> LeaderTransactions.one(read)
                                 .filter(key -> DeciderKeys.isOrchestrator(key.value()))
                                 .isPresent())));
     }
 
     /** Reads only the state that an orchestrator has stored; empty if there is none, or etcd does not answer. */
-    public LeaseStep<Optional<ClusterState>> storedState() {
-        return new LeaseStep.Transact<>(
+    public EtcdStep<Optional<ClusterState>> storedState() {
+        return new EtcdStep.Transact<>(
                 LeaderTransactions.readOne(keys.base()),
-                reply -> new LeaseStep.Done<>(answer(reply)
+                reply -> new EtcdStep.Done<>(answer(reply)
                         .flatMap(LeaderTransactions::one)
                         .flatMap(key -> DeciderKeys.parseBase(key.value()))
                         .map(DeciderView.Base::state)));
     }
 
     /** A lease for the decider key. */
-    public static LeaseStep<Optional<Long>> grant(Duration ttl) {
-        return new LeaseStep.Grant<>(ttl, reply -> new LeaseStep.Done<>(answer(reply)));
+    public static EtcdStep<Optional<Long>> grant(Duration ttl) {
+        return new EtcdStep.Grant<>(ttl, reply -> new EtcdStep.Done<>(answer(reply)));
     }
 
     /** Keeps a lease alive; true if the decider key is still bound to it. */
-    public LeaseStep<Optional<Boolean>> renew(long leaseId) {
-        return new LeaseStep.KeepAlive<>(
+    public EtcdStep<Optional<Boolean>> renew(long leaseId) {
+        return new EtcdStep.KeepAlive<>(
                 leaseId,
                 LeaderTransactions.readOne(keys.decider()),
-                reply -> new LeaseStep.Done<>(
+                reply -> new EtcdStep.Done<>(
                         reply instanceof EtcdReply.NoSuchLease
                                 ? Optional.of(false)
                                 : answer(reply)
@@ -115,24 +115,24 @@ public final class DeciderProtocol {
     }
 
     /** Keeps a lease alive and reads nothing, which is much cheaper; true if the lease still exists. No agent can have the key then. */
-    public static LeaseStep<Optional<Boolean>> keepAlive(long leaseId) {
-        return new LeaseStep.KeepAlive<>(
+    public static EtcdStep<Optional<Boolean>> keepAlive(long leaseId) {
+        return new EtcdStep.KeepAlive<>(
                 leaseId,
                 new EtcdTransaction(List.of(), List.of(), List.of()),
-                reply -> new LeaseStep.Done<>(
+                reply -> new EtcdStep.Done<>(
                         reply instanceof EtcdReply.NoSuchLease
                                 ? Optional.of(false)
                                 : answer(reply).map(beat -> beat.remaining() > 0)));
     }
 
     /** Releases the key and all others that are bound to the lease. If that fails, the lease expires. */
-    public static LeaseStep<Boolean> release(long leaseId) {
-        return new LeaseStep.Revoke<>(
-                leaseId, reply -> new LeaseStep.Done<>(answer(reply).isPresent()));
+    public static EtcdStep<Boolean> release(long leaseId) {
+        return new EtcdStep.Revoke<>(
+                leaseId, reply -> new EtcdStep.Done<>(answer(reply).isPresent()));
     }
 
     /** An orchestrator acquires or keeps the key, and replaces state and log by {@code base}, into which it has imported that log. */
-    public LeaseStep<Optional<DeciderView>> store(DeciderView seen, long leaseId, DeciderView.Base base) {
+    public EtcdStep<Optional<DeciderView>> store(DeciderView seen, long leaseId, DeciderView.Base base) {
         return transact(
                 unchanged(seen),
                 List.of(
@@ -142,19 +142,19 @@ public final class DeciderProtocol {
     }
 
     /** Deletes the keys of a cluster that was removed. */
-    public LeaseStep<Optional<DeciderView>> forget(DeciderView seen) {
+    public EtcdStep<Optional<DeciderView>> forget(DeciderView seen) {
         return transact(unchanged(seen), List.of(new Operation.DeletePrefix(keys.decider())));
     }
 
     /** Reads up to {@link #PAGE} entries after the first {@code skipped}. The list ends before one that is absent or cannot be parsed. */
-    public LeaseStep<Optional<List<LoggedDecision>>> entries(DeciderView seen, int skipped) {
+    public EtcdStep<Optional<List<LoggedDecision>>> entries(DeciderView seen, int skipped) {
         var wanted = IntStream.rangeClosed(skipped + 1, Math.min(seen.entries(), skipped + PAGE))
                 .<Operation>mapToObj(number -> new Operation.Read(keys.entry(number)))
                 .toList();
         var sameLog = new Condition.Unchanged(keys.base(), seen.base().revision());
-        return new LeaseStep.Transact<>(
+        return new EtcdStep.Transact<>(
                 new EtcdTransaction(List.of(sameLog), wanted, List.of()),
-                reply -> new LeaseStep.Done<>(answer(reply)
+                reply -> new EtcdStep.Done<>(answer(reply)
                         .filter(EtcdTransaction.Answer::succeeded)
                         .map(answer -> answer.read().stream()
                                 .map(key -> key.flatMap(stored -> DeciderKeys.parseEntry(stored.value())))
@@ -164,20 +164,20 @@ public final class DeciderProtocol {
     }
 
     /** An agent acquires the key, which {@code seen} shows to be free, and logs that. */
-    public LeaseStep<Optional<DeciderView>> acquire(DeciderView seen, long leaseId, InstanceId self, Instant now) {
+    public EtcdStep<Optional<DeciderView>> acquire(DeciderView seen, long leaseId, InstanceId self, Instant now) {
         var writes = logging(seen, self, List.of(), now);
         writes.addFirst(new Operation.Write(keys.decider(), DeciderKeys.holder(Optional.of(self)), leaseId));
         return transact(unchanged(seen), writes);
     }
 
     /** The agent that holds the key appends a decision to the log. That reserves any epoch in it. */
-    public LeaseStep<Optional<DeciderView>> append(
+    public EtcdStep<Optional<DeciderView>> append(
             DeciderView seen, InstanceId self, List<ClusterEvent> events, Instant now) {
         return transact(unchanged(seen), logging(seen, self, events, now));
     }
 
     /** The agent that holds the key tells the members what follows from the state in {@code seen}. */
-    public LeaseStep<Optional<DeciderView>> order(DeciderView seen, AgentOrders orders) {
+    public EtcdStep<Optional<DeciderView>> order(DeciderView seen, AgentOrders orders) {
         var when = unchanged(seen);
         when.add(new Condition.Unchanged(keys.orders(), seen.orders().revision()));
         return transact(
@@ -194,7 +194,7 @@ public final class DeciderProtocol {
      * @param previous the revision of the member's last report; a report that is delayed in the network must not overwrite a later one
      * @return the outcome, with the revision to pass next
      */
-    public LeaseStep<Optional<Reported>> report(Stored holder, long previous, MemberReport report) {
+    public EtcdStep<Optional<Reported>> report(Stored holder, long previous, MemberReport report) {
         var key = keys.report(report.report().instance());
         var when = List.<Condition>of(
                 new Condition.Unchanged(keys.decider(), holder.modRevision()), new Condition.Unchanged(key, previous));
@@ -202,9 +202,9 @@ public final class DeciderProtocol {
                 when,
                 List.of(new Operation.Write(key, DeciderJson.write(report), holder.leaseId())),
                 List.of(new Operation.Read(key)));
-        return new LeaseStep.Transact<>(
+        return new EtcdStep.Transact<>(
                 transaction,
-                reply -> new LeaseStep.Done<>(answer(reply)
+                reply -> new EtcdStep.Done<>(answer(reply)
                         .map(answer -> new Reported(
                                 answer.succeeded(),
                                 answer.succeeded()
@@ -236,14 +236,14 @@ public final class DeciderProtocol {
                 new Condition.Unchanged(keys.head(), seen.head().revision())));
     }
 
-    private LeaseStep<Optional<DeciderView>> transact(List<Condition> when, List<Operation> writes) {
+    private EtcdStep<Optional<DeciderView>> transact(List<Condition> when, List<Operation> writes) {
         var transaction = new EtcdTransaction(
                 when, Stream.concat(writes.stream(), reads.stream()).toList(), when.isEmpty() ? List.of() : reads);
-        return new LeaseStep.Transact<>(
+        return new EtcdStep.Transact<>(
                 transaction,
                 reply -> reply instanceof EtcdReply.NoSuchLease && !writes.isEmpty()
                         ? read()
-                        : new LeaseStep.Done<>(
+                        : new EtcdStep.Done<>(
                                 answer(LeaderTransactions.unlessMoved(reply)).map(this::view)));
     }
 

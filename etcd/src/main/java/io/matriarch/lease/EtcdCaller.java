@@ -12,7 +12,7 @@ import java.util.function.Function;
 public interface EtcdCaller {
 
     /** Returns at once; {@code done} is called exactly once, from any thread, within about {@code patience}. */
-    <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done);
+    <R> void call(EtcdStep<R> step, Duration timeout, Consumer<R> done);
 
     /** Calls {@code changed}, from any thread, soon after one of the keys changes. A change can be missed, so poll as well. */
     Watch watch(List<String> keys, Runnable changed);

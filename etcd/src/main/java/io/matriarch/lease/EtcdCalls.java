@@ -98,12 +98,12 @@ final class EtcdCalls {
      * <p>The pair costs one round trip, and the read confirms the keepalive: a member that has lost etcd's leadership
      * without knowing it may still answer keepalives, but not a linearizable read.
      */
-    static LeaseStep.Beat beat(Channel channel, long leaseId, TxnRequest request, Duration limit) {
+    static EtcdStep.KeepAliveResult keepAliveAndRead(Channel channel, long leaseId, TxnRequest request, Duration limit) {
         var keepAlive = keepAlive(channel, leaseId, limit);
         var read = KVGrpc.newFutureStub(channel)
                 .withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS)
                 .txn(request);
-        return new LeaseStep.Beat(await(keepAlive), EtcdWire.answer(await(read)));
+        return new EtcdStep.KeepAliveResult(await(keepAlive), EtcdWire.answer(await(read)));
     }
 
     private static CompletableFuture<Long> keepAlive(Channel channel, long leaseId, Duration limit) {

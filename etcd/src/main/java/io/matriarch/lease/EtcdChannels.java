@@ -46,7 +46,7 @@ final class EtcdChannels implements AutoCloseable {
                 var why = EtcdMember.describe(e.getStatus());
                 return e.getStatus().getCode() == Status.Code.NOT_FOUND
                         ? new EtcdReply.NoSuchLease<>(why)
-                        : new EtcdReply.Silence<>(member + ": " + why);
+                        : new EtcdReply.NoAnswer<>(member + ": " + why);
             }
         }
 
@@ -123,13 +123,13 @@ final class EtcdChannels implements AutoCloseable {
         var failures = new ArrayList<String>();
         for (var turn = 0; turn < size && !budget.isSpent(); turn++) {
             var reply = etcd.ask((first + turn) % size, budget, size - turn, call);
-            if (!(reply instanceof EtcdReply.Silence<T>(var why))) {
+            if (!(reply instanceof EtcdReply.NoAnswer<T>(var why))) {
                 etcd.preferred().set((first + turn) % size);
                 return reply;
             }
             failures.add(why);
         }
-        return new EtcdReply.Silence<>(
+        return new EtcdReply.NoAnswer<>(
                 failures.isEmpty() ? "timed out before any endpoint was tried" : String.join("; ", failures));
     }
 
@@ -144,7 +144,7 @@ final class EtcdChannels implements AutoCloseable {
             return ask(etcd, budget, call);
         }
         var first = etcd.ask(etcd.preferred().get(), budget, 2 * size, call);
-        if (!(first instanceof EtcdReply.Silence<T>) || budget.isSpent()) {
+        if (!(first instanceof EtcdReply.NoAnswer<T>) || budget.isSpent()) {
             return first;
         }
         var replies = new ArrayBlockingQueue<Map.Entry<Integer, EtcdReply<T>>>(size);
@@ -160,7 +160,7 @@ final class EtcdChannels implements AutoCloseable {
                 if (reply == null) {
                     break;
                 }
-                if (!(reply.getValue() instanceof EtcdReply.Silence<T>(var why))) {
+                if (!(reply.getValue() instanceof EtcdReply.NoAnswer<T>(var why))) {
                     etcd.preferred().set(reply.getKey());
                     return reply.getValue();
                 }
@@ -169,29 +169,29 @@ final class EtcdChannels implements AutoCloseable {
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
-        return new EtcdReply.Silence<>(String.join("; ", failures));
+        return new EtcdReply.NoAnswer<>(String.join("; ", failures));
     }
 
     /** Carries out the steps of a protocol, each within what is left of the budget. */
-    <R> R result(LeaseStep<R> first, Budget budget) {
+    <R> R result(EtcdStep<R> first, Budget budget) {
         var step = first;
         while (true) {
             switch (step) {
-                case LeaseStep.Done<R>(var result) -> {
+                case EtcdStep.Done<R>(var result) -> {
                     return result;
                 }
-                case LeaseStep.Transact<R>(var transaction, var then) -> {
+                case EtcdStep.Transact<R>(var transaction, var then) -> {
                     var request = EtcdWire.request(transaction);
                     step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.txn(channel, request, limit)));
                 }
-                case LeaseStep.Grant<R>(var ttl, var then) ->
+                case EtcdStep.Grant<R>(var ttl, var then) ->
                     step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit)));
-                case LeaseStep.KeepAlive<R>(var leaseId, var read, var then) -> {
+                case EtcdStep.KeepAlive<R>(var leaseId, var read, var then) -> {
                     var request = EtcdWire.request(read);
                     step = then.apply(
-                            askAny(budget, (channel, limit) -> EtcdCalls.beat(channel, leaseId, request, limit)));
+                            askAny(budget, (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, leaseId, request, limit)));
                 }
-                case LeaseStep.Revoke<R>(var leaseId, var then) ->
+                case EtcdStep.Revoke<R>(var leaseId, var then) ->
                     step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.revoke(channel, leaseId, limit)));
             }
         }

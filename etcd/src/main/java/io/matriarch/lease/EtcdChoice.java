@@ -28,7 +28,7 @@ public record EtcdChoice(List<String> configured, EtcdAccess access, Optional<Et
         configured = List.copyOf(configured);
         configured.forEach(EtcdEndpoint::parse);
         if (access.encrypts()) {
-            EtcdEncryption.of(access);
+            EtcdTls.of(access);
         }
     }
 

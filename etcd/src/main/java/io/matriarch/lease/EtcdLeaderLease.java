@@ -62,45 +62,45 @@ public final class EtcdLeaderLease implements LeaderLease {
     }
 
     @Override
-    public Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience) {
-        return channels.result(protocol.acquire(epoch, claim, ttl), Budget.of(ticker, patience));
+    public Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration timeout) {
+        return channels.result(protocol.acquire(epoch, claim, ttl), Budget.of(ticker, timeout));
     }
 
     @Override
-    public Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience) {
-        return channels.result(protocol.recordStandbys(lease, next, seenRevision), Budget.of(ticker, patience));
+    public Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration timeout) {
+        return channels.result(protocol.recordStandbys(lease, next, seenRevision), Budget.of(ticker, timeout));
     }
 
     @Override
-    public boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience) {
-        return channels.result(protocol.recordLag(lease, ahead), Budget.of(ticker, patience));
+    public boolean recordLag(LeaseHandle lease, boolean ahead, Duration timeout) {
+        return channels.result(protocol.recordLag(lease, ahead), Budget.of(ticker, timeout));
     }
 
     @Override
-    public Renewal resume(LeaseHandle lease, Duration patience) {
-        return renew(lease, patience);
+    public Renewal resume(LeaseHandle lease, Duration timeout) {
+        return renew(lease, timeout);
     }
 
     @Override
-    public Renewal renew(LeaseHandle lease, Duration patience) {
-        return channels.result(protocol.renew(lease), Budget.of(ticker, patience));
+    public Renewal renew(LeaseHandle lease, Duration timeout) {
+        return channels.result(protocol.renew(lease), Budget.of(ticker, timeout));
     }
 
     @Override
-    public Renewal affirm(LeaseHandle lease, Duration patience) {
-        return channels.result(protocol.affirm(lease), Budget.of(ticker, patience));
+    public Renewal affirm(LeaseHandle lease, Duration timeout) {
+        return channels.result(protocol.affirm(lease), Budget.of(ticker, timeout));
     }
 
     @Override
-    public Release release(LeaseHandle lease, Duration patience) {
-        return channels.result(protocol.release(lease), Budget.of(ticker, patience));
+    public Release release(LeaseHandle lease, Duration timeout) {
+        return channels.result(protocol.release(lease), Budget.of(ticker, timeout));
     }
 
     @Override
-    public boolean publish(Publication publication, Duration patience) {
-        var budget = Budget.of(ticker, patience);
+    public boolean publish(Publication publication, Duration timeout) {
+        var budget = Budget.of(ticker, timeout);
         try {
-            if (!publishing.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!publishing.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 return false;
             }
         } catch (InterruptedException e) {
@@ -115,21 +115,21 @@ public final class EtcdLeaderLease implements LeaderLease {
     }
 
     @Override
-    public Optional<SortedMap<String, String>> shown(List<String> names, Duration patience) {
-        return channels.result(protocol.shown(names), Budget.of(ticker, patience));
+    public Optional<SortedMap<String, String>> readPublished(List<String> names, Duration timeout) {
+        return channels.result(protocol.readPublished(names), Budget.of(ticker, timeout));
     }
 
     @Override
-    public Optional<EtcdSpace> space(Duration patience) {
-        return channels.ask(Budget.of(ticker, patience), EtcdCalls::space)
+    public Optional<EtcdSpace> space(Duration timeout) {
+        return channels.ask(Budget.of(ticker, timeout), EtcdCalls::space)
                         instanceof EtcdReply.Answer<Optional<EtcdSpace>>(var space)
                 ? space
                 : Optional.empty();
     }
 
     @Override
-    public void compact(long revision, Duration patience) {
-        channels.ask(Budget.of(ticker, patience), (channel, limit) -> EtcdCalls.compact(channel, revision, limit));
+    public void compact(long revision, Duration timeout) {
+        channels.ask(Budget.of(ticker, timeout), (channel, limit) -> EtcdCalls.compact(channel, revision, limit));
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class EtcdLock implements AutoCloseable {
         return switch (channels.ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit))) {
             case EtcdReply.Answer<Long>(var leaseId) -> take(new Hold(key, leaseId, ttl, validUntil), owner, budget);
             case EtcdReply.NoSuchLease<Long>(var why) -> new Outcome.Unknown(why);
-            case EtcdReply.Silence<Long>(var why) -> new Outcome.Unknown(why);
+            case EtcdReply.NoAnswer<Long>(var why) -> new Outcome.Unknown(why);
         };
     }
 
@@ -86,15 +86,15 @@ public final class EtcdLock implements AutoCloseable {
         var validUntil = ticker.nanos() + hold.ttl().toNanos();
         var read = EtcdWire.request(LeaderTransactions.readOne(hold.key()));
         return switch (channels.ask(
-                Budget.of(ticker, timeout), (channel, limit) -> EtcdCalls.beat(channel, hold.leaseId(), read, limit))) {
-            case EtcdReply.Answer<LeaseStep.Beat>(var beat) ->
+                Budget.of(ticker, timeout), (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, hold.leaseId(), read, limit))) {
+            case EtcdReply.Answer<EtcdStep.KeepAliveResult>(var beat) ->
                 LeaderTransactions.one(beat.answer())
                                 .filter(stored -> stored.leaseId() == hold.leaseId())
                                 .isPresent()
                         ? new Outcome.Held(new Hold(hold.key(), hold.leaseId(), hold.ttl(), validUntil))
                         : new Outcome.Denied("the lease has expired");
-            case EtcdReply.NoSuchLease<LeaseStep.Beat>(var why) -> new Outcome.Denied(why);
-            case EtcdReply.Silence<LeaseStep.Beat>(var why) -> new Outcome.Unknown(why);
+            case EtcdReply.NoSuchLease<EtcdStep.KeepAliveResult>(var why) -> new Outcome.Denied(why);
+            case EtcdReply.NoAnswer<EtcdStep.KeepAliveResult>(var why) -> new Outcome.Unknown(why);
         };
     }
 
@@ -102,7 +102,7 @@ public final class EtcdLock implements AutoCloseable {
     public boolean release(Hold hold, Duration timeout) {
         var reply = channels.ask(
                 Budget.of(ticker, timeout), (channel, limit) -> EtcdCalls.revoke(channel, hold.leaseId(), limit));
-        return !(reply instanceof EtcdReply.Silence<Boolean>);
+        return !(reply instanceof EtcdReply.NoAnswer<Boolean>);
     }
 
     /** Connects, and checks the permission to write {@code key} without writing it. Returns the reason if that fails. */
@@ -122,7 +122,7 @@ public final class EtcdLock implements AutoCloseable {
         return switch (reply) {
             case EtcdReply.Answer<T> _ -> Optional.empty();
             case EtcdReply.NoSuchLease<T>(var why) -> Optional.of(why);
-            case EtcdReply.Silence<T>(var why) -> Optional.of(why);
+            case EtcdReply.NoAnswer<T>(var why) -> Optional.of(why);
         };
     }
 

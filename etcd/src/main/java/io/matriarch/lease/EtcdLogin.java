@@ -34,7 +34,7 @@ final class EtcdLogin {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The token for an etcd that has authentication off. It may be turned on at any time. */
-    private static final String NOBODY_ASKS = "";
+    private static final String NO_AUTHENTICATION = "";
 
     private final Channel channel;
     private final EtcdAccess.Login user;
@@ -58,7 +58,7 @@ final class EtcdLogin {
     }
 
     /** The channel with a token; logs in if necessary. */
-    private Channel admitted(Budget budget) {
+    private Channel authenticated(Budget budget) {
         return with(await(token(budget.ticker()), budget));
     }
 
@@ -69,11 +69,11 @@ final class EtcdLogin {
         try {
             return call.on(with(used), budget.remaining());
         } catch (StatusRuntimeException refusal) {
-            if (!wasForgotten(used, refusal)) {
+            if (!lacksValidToken(used, refusal)) {
                 throw refusal;
             }
             forget(login);
-            return call.on(admitted(budget), budget.remaining());
+            return call.on(authenticated(budget), budget.remaining());
         }
     }
 
@@ -98,7 +98,7 @@ final class EtcdLogin {
 
     /** The channel with the current token, without waiting for a login. etcd refuses requests that lack one. */
     synchronized Channel asKnown() {
-        return token == null || token.isCompletedExceptionally() ? channel : with(token.getNow(NOBODY_ASKS));
+        return token == null || token.isCompletedExceptionally() ? channel : with(token.getNow(NO_AUTHENTICATION));
     }
 
     /** Whether a login is running, or waits for its next attempt. */
@@ -115,14 +115,14 @@ final class EtcdLogin {
      * @see <a href="https://github.com/etcd-io/etcd/blob/release-3.4/etcdserver/api/v3rpc/rpctypes/error.go">the errors
      *     of etcd's API</a>
      */
-    private static boolean wasForgotten(String used, StatusRuntimeException refusal) {
+    private static boolean lacksValidToken(String used, StatusRuntimeException refusal) {
         var status = refusal.getStatus();
         var said = status.getDescription() == null ? "" : status.getDescription();
         return switch (status.getCode()) {
             case UNAUTHENTICATED -> true;
             case INVALID_ARGUMENT ->
                 said.contains("user name is empty") || said.contains("revision of auth store is old");
-            case PERMISSION_DENIED -> used.equals(NOBODY_ASKS);
+            case PERMISSION_DENIED -> used.equals(NO_AUTHENTICATION);
             default -> false;
         };
     }
@@ -160,7 +160,7 @@ final class EtcdLogin {
                                     backoff = Optional.of(Budget.of(ticker, BACKOFF));
                                 }
                                 if (code == Status.Code.FAILED_PRECONDITION) {
-                                    answer.complete(NOBODY_ASKS);
+                                    answer.complete(NO_AUTHENTICATION);
                                 } else {
                                     answer.completeExceptionally(failure);
                                 }
@@ -176,7 +176,7 @@ final class EtcdLogin {
 
     /** The same object for the same token: a {@link KeyStream} knows its connection by it. */
     private Channel with(String known) {
-        if (known.equals(NOBODY_ASKS)) {
+        if (known.equals(NO_AUTHENTICATION)) {
             return channel;
         }
         var last = authorized;

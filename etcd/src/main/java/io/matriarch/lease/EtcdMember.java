@@ -167,7 +167,7 @@ final class EtcdMember {
         resolvers.ifPresent(builder::nameResolverFactory);
         endpoint.tlsName().ifPresent(name -> builder.overrideAuthority(name + ":" + endpoint.port()));
         var encrypted = endpoint.encrypted() || access.encrypts();
-        return (encrypted ? builder.sslContext(EtcdEncryption.of(access)) : builder.usePlaintext()).build();
+        return (encrypted ? builder.sslContext(EtcdTls.of(access)) : builder.usePlaintext()).build();
     }
 
     private void answered() {

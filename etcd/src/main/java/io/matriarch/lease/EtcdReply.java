@@ -10,5 +10,5 @@ public sealed interface EtcdReply<T> {
     record NoSuchLease<T>(String why) implements EtcdReply<T> {}
 
     /** No member gave a usable response. A write may have been carried out, or may still be. */
-    record Silence<T>(String why) implements EtcdReply<T> {}
+    record NoAnswer<T>(String why) implements EtcdReply<T> {}
 }

@@ -36,7 +36,7 @@ public record EtcdTransaction(List<Condition> when, List<Operation> then, List<O
         record Unchanged(String key, long modRevision) implements Condition {}
 
         /** The key exists and has that value. */
-        record Says(String key, String value) implements Condition {}
+        record HasValue(String key, String value) implements Condition {}
     }
 
     /** An operation on keys. */

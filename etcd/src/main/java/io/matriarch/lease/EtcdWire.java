@@ -51,7 +51,7 @@ final class EtcdWire {
                         .setTarget(Compare.CompareTarget.MOD)
                         .setModRevision(modRevision)
                         .build();
-            case Condition.Says(var key, var value) ->
+            case Condition.HasValue(var key, var value) ->
                 compare.setKey(bytes(key))
                         .setTarget(Compare.CompareTarget.VALUE)
                         .setValue(bytes(value))

@@ -22,19 +22,19 @@ final class GrpcEtcdCaller implements EtcdCaller {
     }
 
     @Override
-    public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
-        var budget = Budget.of(ticker, patience);
+    public <R> void call(EtcdStep<R> step, Duration timeout, Consumer<R> done) {
+        var budget = Budget.of(ticker, timeout);
         Thread.ofVirtual().name("etcd").start(() -> done.accept(result(step, budget)));
     }
 
     /** A keepalive that reads nothing goes over the shared stream, and as a call of its own if that fails. */
-    private <R> R result(LeaseStep<R> step, Budget budget) {
-        if (step instanceof LeaseStep.KeepAlive<R>(var leaseId, var read, var then)
+    private <R> R result(EtcdStep<R> step, Budget budget) {
+        if (step instanceof EtcdStep.KeepAlive<R>(var leaseId, var read, var then)
                 && read.then().isEmpty()) {
             var remaining = stream()
                     .flatMap(open -> open.keepAlive(leaseId, budget.remaining().dividedBy(2)));
             if (remaining.isPresent()) {
-                var beat = new LeaseStep.Beat(remaining.get(), new EtcdTransaction.Answer(true, List.of(), 0));
+                var beat = new EtcdStep.KeepAliveResult(remaining.get(), new EtcdTransaction.Answer(true, List.of(), 0));
                 return channels.result(then.apply(new EtcdReply.Answer<>(beat)), budget);
             }
         }

@@ -39,7 +39,7 @@ record GrpcMemberSession(EtcdMember member, Ticker ticker) implements MemberSess
     public long keepAlive(long leaseId, Duration timeout) {
         return ask(
                         timeout,
-                        (channel, limit) -> EtcdCalls.beat(channel, leaseId, TxnRequest.getDefaultInstance(), limit)
+                        (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, leaseId, TxnRequest.getDefaultInstance(), limit)
                                 .remaining())
                 .orElse(0L);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyStream implements ClientResponseObserver<WatchRequest, WatchResponse> {
 
     /** Behind a gRPC proxy a stream can be dead on a connection that works. */
-    private static final int POLLS_PER_QUESTION = 10;
+    private static final int POLLS_PER_PROGRESS_REQUEST = 10;
 
     private final Channel channel;
     private final Consumer<WatchResponse> onChange;
@@ -46,13 +46,13 @@ final class KeyStream implements ClientResponseObserver<WatchRequest, WatchRespo
         return ended;
     }
 
-    /** Like {@link #question}, but rarely asks while the polls are answered on the stream's own connection. */
+    /** Like {@link #requestProgress}, but rarely asks while the polls are answered on the stream's own connection. */
     boolean livesAfterPollOn(Channel polled) {
-        return (polled.equals(channel) && unanswered.get() == 0 && ++polls % POLLS_PER_QUESTION != 0) || question();
+        return (polled.equals(channel) && unanswered.get() == 0 && ++polls % POLLS_PER_PROGRESS_REQUEST != 0) || requestProgress();
     }
 
     /** Sends a progress request; false if the last ones are unanswered. To be called periodically. */
-    boolean question() {
+    boolean requestProgress() {
         if (requests == null || unanswered.getAndIncrement() >= EtcdCaller.Watch.MOST_UNANSWERED) {
             return false;
         }

@@ -21,15 +21,15 @@ public interface LeaderLease extends AutoCloseable {
      * Acquires the leader key for {@code epoch} in one transaction. The key has to be free or held by this instance,
      * and the epoch in etcd has to be lower, or equal and recorded by this instance.
      */
-    default Acquisition acquire(Epoch epoch, Duration ttl, Duration patience) {
-        return acquire(epoch, Claim.PLAIN, ttl, patience);
+    default Acquisition acquire(Epoch epoch, Duration ttl, Duration timeout) {
+        return acquire(epoch, Claim.PLAIN, ttl, timeout);
     }
 
     /**
      * The same in quorum mode: also records the synchronous standbys, and may take the key from an old primary whose
      * standbys have detached.
      */
-    Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration patience);
+    Acquisition acquire(Epoch epoch, Claim claim, Duration ttl, Duration timeout);
 
     /** Calls of other protocols over the same connections; empty where there is no real etcd. */
     Optional<EtcdCaller> caller();
@@ -37,50 +37,50 @@ public interface LeaderLease extends AutoCloseable {
     /**
      * Records other synchronous standbys for the epoch of {@code lease}, if the record still has {@code seenRevision}.
      */
-    Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration patience);
+    Recording recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision, Duration timeout);
 
     /**
      * Records whether the standbys of this primary may lag by more than {@code pg_rpo}.
      *
      * @return whether etcd has confirmed it; if not, either value may be on record
      */
-    boolean recordLag(LeaseHandle lease, boolean ahead, Duration patience);
+    boolean recordLag(LeaseHandle lease, boolean ahead, Duration timeout);
 
     /** Checks that this instance still holds the key by {@code lease}, and renews it. For a restarted agent. */
-    Renewal resume(LeaseHandle lease, Duration patience);
+    Renewal resume(LeaseHandle lease, Duration timeout);
 
     /** One keepalive. */
-    Renewal renew(LeaseHandle lease, Duration patience);
+    Renewal renew(LeaseHandle lease, Duration timeout);
 
     /**
      * A keepalive that also rewrites the keys with their present values. A decider that has started a failover then
      * sees that this instance has remained the primary ({@link LeaderWatch.LeaderKey.Held#affirmedAt}).
      */
-    Renewal affirm(LeaseHandle lease, Duration patience);
+    Renewal affirm(LeaseHandle lease, Duration timeout);
 
     /**
      * Releases the key if this instance holds it, so that the successor need not wait. That includes a key acquired by
      * an earlier request whose response was lost.
      */
-    Release release(LeaseHandle lease, Duration patience);
+    Release release(LeaseHandle lease, Duration timeout);
 
     /**
      * Publishes this member's key and, on the primary, the cluster's keys. Best effort: false if etcd did not confirm
      * it.
      */
-    boolean publish(Publication publication, Duration patience);
+    boolean publish(Publication publication, Duration timeout);
 
     /**
      * Reads published keys by their names below the cluster's prefix, such as {@code members/pg-test-2}; empty if etcd
      * does not answer.
      */
-    Optional<SortedMap<String, String>> shown(List<String> names, Duration patience);
+    Optional<SortedMap<String, String>> readPublished(List<String> names, Duration timeout);
 
     /** How full etcd is; empty if that is unknown. */
-    Optional<EtcdSpace> space(Duration patience);
+    Optional<EtcdSpace> space(Duration timeout);
 
     /** Compacts etcd's history before that revision. Best effort. */
-    void compact(long revision, Duration patience);
+    void compact(long revision, Duration timeout);
 
     @Override
     void close();

@@ -1,7 +1,7 @@
 package io.matriarch.lease;
 
 import io.matriarch.lease.EtcdTransaction.Stored;
-import io.matriarch.lease.internal.Residence;
+import io.matriarch.lease.internal.ClusterLocation;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import java.util.Optional;
@@ -22,8 +22,8 @@ public record LeaderSnapshot(
         long revision,
         Optional<Stored> ahead) {
 
-    private static final KeyReader<EpochRecord> EPOCHS = new KeyReader<>(EpochRecord::parse);
-    private static final KeyReader<StandbyRecord> STANDBYS = new KeyReader<>(StandbyKey::parse);
+    private static final CachingParser<EpochRecord> EPOCHS = new CachingParser<>(EpochRecord::parse);
+    private static final CachingParser<StandbyRecord> STANDBYS = new CachingParser<>(StandbyKey::parse);
 
     /** The primary that has recorded that its standbys may lag by more than {@code pg_rpo}. */
     Optional<String> primaryAhead() {
@@ -32,7 +32,7 @@ public record LeaderSnapshot(
 
     /** Present during and after a move to another etcd: then these keys say nothing about the cluster. */
     Optional<String> whyElsewhere() {
-        return epoch.flatMap(Residence::whyElsewhere);
+        return epoch.flatMap(ClusterLocation::whyElsewhere);
     }
 
     long aheadRevision() {

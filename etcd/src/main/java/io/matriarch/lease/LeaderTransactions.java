@@ -34,7 +34,7 @@ public final class LeaderTransactions {
     }
 
     /** The instance's name in the keys that Patroni's tools read. */
-    String shown(String instance) {
+    String patroniName(String instance) {
         return names.equals(MemberNames.NONE) ? instance : names.nameOf(InstanceId.parse(instance));
     }
 
@@ -51,8 +51,8 @@ public final class LeaderTransactions {
         var writes = new ArrayList<Operation>();
         writes.add(new Operation.Write(keys.epoch(), record.text(), 0));
         standbys.ifPresent(set -> writes.add(
-                new Operation.Write(keys.standbys(), StandbyKey.text(set, shown(record.takenBy()), names), 0)));
-        writes.add(new Operation.Write(keys.leader(), shown(record.takenBy()), leaseId));
+                new Operation.Write(keys.standbys(), StandbyKey.text(set, patroniName(record.takenBy()), names), 0)));
+        writes.add(new Operation.Write(keys.leader(), patroniName(record.takenBy()), leaseId));
         return new EtcdTransaction(
                 List.of(
                         new Condition.Unchanged(keys.leader(), seen.leaderRevision()),
@@ -66,10 +66,10 @@ public final class LeaderTransactions {
     EtcdTransaction recordStandbys(EpochRecord leader, StandbyRecord next, long seen) {
         return new EtcdTransaction(
                 List.of(
-                        new Condition.Says(keys.leader(), shown(leader.takenBy())),
-                        new Condition.Says(keys.epoch(), leader.text()),
+                        new Condition.HasValue(keys.leader(), patroniName(leader.takenBy())),
+                        new Condition.HasValue(keys.epoch(), leader.text()),
                         new Condition.Unchanged(keys.standbys(), seen)),
-                List.of(new Operation.Write(keys.standbys(), StandbyKey.text(next, shown(leader.takenBy()), names), 0)),
+                List.of(new Operation.Write(keys.standbys(), StandbyKey.text(next, patroniName(leader.takenBy()), names), 0)),
                 readAll);
     }
 
@@ -77,8 +77,8 @@ public final class LeaderTransactions {
     EtcdTransaction recordLag(EpochRecord leader, boolean ahead, LeaderSnapshot seen) {
         return new EtcdTransaction(
                 List.of(
-                        new Condition.Says(keys.leader(), shown(leader.takenBy())),
-                        new Condition.Says(keys.epoch(), leader.text()),
+                        new Condition.HasValue(keys.leader(), patroniName(leader.takenBy())),
+                        new Condition.HasValue(keys.epoch(), leader.text()),
                         new Condition.Unchanged(keys.ahead(), seen.aheadRevision())),
                 List.of(new Operation.Write(keys.ahead(), ahead ? leader.takenBy() : "", 0)),
                 List.of());
@@ -88,8 +88,8 @@ public final class LeaderTransactions {
     EtcdTransaction writeAsLeader(EpochRecord record, SortedMap<String, String> values) {
         return new EtcdTransaction(
                 List.of(
-                        new Condition.Says(keys.leader(), shown(record.takenBy())),
-                        new Condition.Says(keys.epoch(), record.text())),
+                        new Condition.HasValue(keys.leader(), patroniName(record.takenBy())),
+                        new Condition.HasValue(keys.epoch(), record.text())),
                 values.entrySet().stream()
                         .<Operation>map(value -> new Operation.Write(keys.named(value.getKey()), value.getValue(), 0))
                         .toList(),
@@ -136,7 +136,7 @@ public final class LeaderTransactions {
         return reply instanceof EtcdReply.Answer<EtcdTransaction.Answer>(var answer)
                 ? snapshot(answer)
                         .whyElsewhere()
-                        .<EtcdReply<EtcdTransaction.Answer>>map(EtcdReply.Silence::new)
+                        .<EtcdReply<EtcdTransaction.Answer>>map(EtcdReply.NoAnswer::new)
                         .orElse(reply)
                 : reply;
     }

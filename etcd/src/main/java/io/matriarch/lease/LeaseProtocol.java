@@ -2,7 +2,7 @@ package io.matriarch.lease;
 
 import io.matriarch.lease.EtcdReply.Answer;
 import io.matriarch.lease.EtcdReply.NoSuchLease;
-import io.matriarch.lease.EtcdReply.Silence;
+import io.matriarch.lease.EtcdReply.NoAnswer;
 import io.matriarch.lease.LeaderLease.Acquisition;
 import io.matriarch.lease.LeaderLease.Claim;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
@@ -10,8 +10,8 @@ import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.lease.LeaderLease.Recording;
 import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
-import io.matriarch.lease.LeaseStep.Done;
-import io.matriarch.lease.LeaseStep.Transact;
+import io.matriarch.lease.EtcdStep.Done;
+import io.matriarch.lease.EtcdStep.Transact;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.id.Epoch;
@@ -47,7 +47,7 @@ public final class LeaseProtocol {
         this.self = self.value();
         var keys = LeaderKeys.of(namespace, self.cluster());
         this.transactions = new LeaderTransactions(keys);
-        this.member = new MemberKey(transactions, () -> keys.member(transactions.shown(self.value())));
+        this.member = new MemberKey(transactions, () -> keys.member(transactions.patroniName(self.value())));
     }
 
     /** As {@link LeaderLease#configure}. */
@@ -56,7 +56,7 @@ public final class LeaseProtocol {
     }
 
     /** As {@link LeaderLease#acquire}. */
-    public LeaseStep<Acquisition> acquire(Epoch epoch, Claim claim, Duration ttl) {
+    public EtcdStep<Acquisition> acquire(Epoch epoch, Claim claim, Duration ttl) {
         return new Transact<>(transactions.read(), reply -> switch (reply) {
             case Answer<EtcdTransaction.Answer>(var read) -> {
                 var seen = LeaderTransactions.snapshot(read);
@@ -66,19 +66,19 @@ public final class LeaseProtocol {
                 };
             }
             case NoSuchLease<EtcdTransaction.Answer>(var why) -> end(new Acquisition.Unknown(why));
-            case Silence<EtcdTransaction.Answer>(var why) -> end(new Acquisition.Unknown(why));
+            case NoAnswer<EtcdTransaction.Answer>(var why) -> end(new Acquisition.Unknown(why));
         });
     }
 
-    private LeaseStep<Acquisition> grantAndTake(LeaderSnapshot seen, Epoch epoch, Claim claim, Duration ttl) {
-        return new LeaseStep.Grant<>(ttl, reply -> switch (reply) {
+    private EtcdStep<Acquisition> grantAndTake(LeaderSnapshot seen, Epoch epoch, Claim claim, Duration ttl) {
+        return new EtcdStep.Grant<>(ttl, reply -> switch (reply) {
             case Answer<Long>(var leaseId) -> take(seen, new LeaseHandle(leaseId, epoch), claim, 1);
             case NoSuchLease<Long>(var why) -> end(new Acquisition.Unknown(why));
-            case Silence<Long>(var why) -> end(new Acquisition.Unknown(why));
+            case NoAnswer<Long>(var why) -> end(new Acquisition.Unknown(why));
         });
     }
 
-    private LeaseStep<Acquisition> take(LeaderSnapshot seen, LeaseHandle lease, Claim claim, int round) {
+    private EtcdStep<Acquisition> take(LeaderSnapshot seen, LeaseHandle lease, Claim claim, int round) {
         var record = new EpochRecord(lease.epoch(), self);
         // The record stays if the key is acquired again in the same epoch: PostgreSQL may be changing from one set to
         // another.
@@ -108,7 +108,7 @@ public final class LeaseProtocol {
                 yield takeAgain(LeaderTransactions.snapshot(answer), lease, claim, round);
             }
             case NoSuchLease<EtcdTransaction.Answer>(var why) -> end(new Acquisition.Unknown(why));
-            case Silence<EtcdTransaction.Answer>(var why) -> {
+            case NoAnswer<EtcdTransaction.Answer>(var why) -> {
                 spares.add(lease.leaseId());
                 yield end(new Acquisition.Unknown(why, Optional.of(lease)));
             }
@@ -140,7 +140,7 @@ public final class LeaseProtocol {
         }
     }
 
-    private LeaseStep<Acquisition> takeAgain(LeaderSnapshot seen, LeaseHandle lease, Claim claim, int round) {
+    private EtcdStep<Acquisition> takeAgain(LeaderSnapshot seen, LeaseHandle lease, Claim claim, int round) {
         if (seen.isLedBy(self, lease.leaseId())) {
             // One member of etcd committed the request but its response was lost, and the retry went to another.
             return end(new Acquisition.Taken(lease, seen.storedStandbys()));
@@ -157,7 +157,7 @@ public final class LeaseProtocol {
         return take(seen, lease, claim, round + 1);
     }
 
-    private LeaseStep<Acquisition> end(Acquisition acquisition) {
+    private EtcdStep<Acquisition> end(Acquisition acquisition) {
         return switch (acquisition) {
             // After an unknown outcome the key may be bound to a spare lease, and etcd is not answering anyway.
             case Acquisition.Unknown unknown -> new Done<>(unknown);
@@ -170,14 +170,14 @@ public final class LeaseProtocol {
      * Revokes the spare leases and ends with {@code result}. If etcd does not answer, {@code silence} makes the result
      * from the reason.
      */
-    private <R> LeaseStep<R> revokeSpares(R result, Function<String, R> silence) {
+    private <R> EtcdStep<R> revokeSpares(R result, Function<String, R> silence) {
         var spare = spares.next();
         if (spare.isEmpty()) {
             return new Done<>(result);
         }
-        return new LeaseStep.Revoke<>(spare.get(), reply -> switch (reply) {
+        return new EtcdStep.Revoke<>(spare.get(), reply -> switch (reply) {
             case Answer<Boolean> _, NoSuchLease<Boolean> _ -> revokeSpares(result, silence);
-            case Silence<Boolean>(var why) -> {
+            case NoAnswer<Boolean>(var why) -> {
                 spares.add(spare.get());
                 yield new Done<>(silence.apply(why));
             }
@@ -185,18 +185,18 @@ public final class LeaseProtocol {
     }
 
     /** As {@link LeaderLease#renew} and {@link LeaderLease#resume}. */
-    public LeaseStep<Renewal> renew(LeaseHandle lease) {
+    public EtcdStep<Renewal> renew(LeaseHandle lease) {
         return renew(lease, false);
     }
 
     /** As {@link LeaderLease#affirm}. */
-    public LeaseStep<Renewal> affirm(LeaseHandle lease) {
+    public EtcdStep<Renewal> affirm(LeaseHandle lease) {
         return renew(lease, true);
     }
 
-    private LeaseStep<Renewal> renew(LeaseHandle lease, boolean anew) {
-        return new LeaseStep.KeepAlive<>(lease.leaseId(), transactions.read(), reply -> switch (reply) {
-            case Answer<LeaseStep.Beat>(var beat) -> {
+    private EtcdStep<Renewal> renew(LeaseHandle lease, boolean anew) {
+        return new EtcdStep.KeepAlive<>(lease.leaseId(), transactions.read(), reply -> switch (reply) {
+            case Answer<EtcdStep.KeepAliveResult>(var beat) -> {
                 var seen = LeaderTransactions.snapshot(beat.answer());
                 yield beat.remaining() > 0
                                 && (LeadershipRule.isDeleted(seen, self, lease.epoch())
@@ -204,8 +204,8 @@ public final class LeaseProtocol {
                         ? put(seen, lease, beat.remaining())
                         : new Done<>(LeadershipRule.renewal(seen, self, lease, beat.remaining()));
             }
-            case NoSuchLease<LeaseStep.Beat>(var why) -> new Done<>(new Renewal.Lost(why));
-            case Silence<LeaseStep.Beat>(var why) -> new Done<>(new Renewal.Unknown(why));
+            case NoSuchLease<EtcdStep.KeepAliveResult>(var why) -> new Done<>(new Renewal.Lost(why));
+            case NoAnswer<EtcdStep.KeepAliveResult>(var why) -> new Done<>(new Renewal.Unknown(why));
         });
     }
 
@@ -216,7 +216,7 @@ public final class LeaseProtocol {
     }
 
     /** Rewrites the keys, unless another instance has acquired them meanwhile. */
-    private LeaseStep<Renewal> put(LeaderSnapshot seen, LeaseHandle lease, long remaining) {
+    private EtcdStep<Renewal> put(LeaderSnapshot seen, LeaseHandle lease, long remaining) {
         var request = transactions.take(seen, new EpochRecord(lease.epoch(), self), Optional.empty(), lease.leaseId());
         return new Transact<>(
                 request,
@@ -228,12 +228,12 @@ public final class LeaseProtocol {
                                         : LeadershipRule.renewal(
                                                 LeaderTransactions.snapshot(answer), self, lease, remaining);
                             case NoSuchLease<EtcdTransaction.Answer>(var why) -> new Renewal.Lost(why);
-                            case Silence<EtcdTransaction.Answer>(var why) -> new Renewal.Unknown(why);
+                            case NoAnswer<EtcdTransaction.Answer>(var why) -> new Renewal.Unknown(why);
                         }));
     }
 
     /** As {@link LeaderLease#recordStandbys}. */
-    public LeaseStep<Recording> recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision) {
+    public EtcdStep<Recording> recordStandbys(LeaseHandle lease, StandbyRecord next, long seenRevision) {
         var request = transactions.recordStandbys(new EpochRecord(lease.epoch(), self), next, seenRevision);
         return new Transact<>(
                 request,
@@ -241,7 +241,7 @@ public final class LeaseProtocol {
                         switch (reply) {
                             case Answer<EtcdTransaction.Answer>(var answer) -> recording(answer, next);
                             case NoSuchLease<EtcdTransaction.Answer>(var why) -> new Recording.Unknown(why);
-                            case Silence<EtcdTransaction.Answer>(var why) -> new Recording.Unknown(why);
+                            case NoAnswer<EtcdTransaction.Answer>(var why) -> new Recording.Unknown(why);
                         }));
     }
 
@@ -257,7 +257,7 @@ public final class LeaseProtocol {
     }
 
     /** As {@link LeaderLease#recordLag}. */
-    public LeaseStep<Boolean> recordLag(LeaseHandle lease, boolean ahead) {
+    public EtcdStep<Boolean> recordLag(LeaseHandle lease, boolean ahead) {
         var leader = new EpochRecord(lease.epoch(), self);
         return new Transact<>(
                 transactions.read(),
@@ -270,23 +270,23 @@ public final class LeaseProtocol {
     }
 
     /** As {@link LeaderLease#release}. */
-    public LeaseStep<Release> release(LeaseHandle lease) {
-        return new LeaseStep.Revoke<>(lease.leaseId(), reply -> switch (reply) {
+    public EtcdStep<Release> release(LeaseHandle lease) {
+        return new EtcdStep.Revoke<>(lease.leaseId(), reply -> switch (reply) {
             case Answer<Boolean> _, NoSuchLease<Boolean> _ ->
                 revokeSpares(new Release.Released(), Release.Unknown::new);
-            case Silence<Boolean>(var why) -> new Done<>(new Release.Unknown(why));
+            case NoAnswer<Boolean>(var why) -> new Done<>(new Release.Unknown(why));
         });
     }
 
-    /** As {@link LeaderLease#shown}. */
-    LeaseStep<Optional<SortedMap<String, String>>> shown(List<String> names) {
+    /** As {@link LeaderLease#readPublished}. */
+    EtcdStep<Optional<SortedMap<String, String>>> readPublished(List<String> names) {
         return new Transact<>(
                 transactions.read(names),
                 reply -> new Done<>(
                         switch (reply) {
                             case Answer<EtcdTransaction.Answer>(var answer) ->
                                 Optional.of(byName(names, answer.read()));
-                            case NoSuchLease<EtcdTransaction.Answer> _, Silence<EtcdTransaction.Answer> _ ->
+                            case NoSuchLease<EtcdTransaction.Answer> _, NoAnswer<EtcdTransaction.Answer> _ ->
                                 Optional.empty();
                         }));
     }
@@ -301,7 +301,7 @@ public final class LeaseProtocol {
     }
 
     /** As {@link LeaderLease#publish}; one at a time. */
-    public LeaseStep<Boolean> publish(Publication publication) {
+    public EtcdStep<Boolean> publish(Publication publication) {
         return member.publish(publication);
     }
 }

@@ -2,10 +2,10 @@ package io.matriarch.lease;
 
 import io.matriarch.lease.EtcdReply.Answer;
 import io.matriarch.lease.EtcdReply.NoSuchLease;
-import io.matriarch.lease.EtcdReply.Silence;
+import io.matriarch.lease.EtcdReply.NoAnswer;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Publication;
-import io.matriarch.lease.LeaseStep.Done;
+import io.matriarch.lease.EtcdStep.Done;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -33,14 +33,14 @@ final class MemberKey {
     private record MemberLease(long id, Duration ttl) {}
 
     /** Keeps, restores or rewrites the member's key, then writes what is new of the cluster's; false when that failed. */
-    LeaseStep<Boolean> publish(Publication publication) {
+    EtcdStep<Boolean> publish(Publication publication) {
         var kept = lease.filter(held -> held.ttl().equals(publication.memberTtl()));
         if (kept.isEmpty()) {
             return grantAndWrite(publication);
         }
         var leaseId = kept.get().id();
-        return new LeaseStep.KeepAlive<>(leaseId, LeaderTransactions.readOne(key.get()), reply -> switch (reply) {
-            case Answer<LeaseStep.Beat>(var beat) -> {
+        return new EtcdStep.KeepAlive<>(leaseId, LeaderTransactions.readOne(key.get()), reply -> switch (reply) {
+            case Answer<EtcdStep.KeepAliveResult>(var beat) -> {
                 if (beat.remaining() <= 0) {
                     yield grantAndWrite(publication);
                 }
@@ -51,36 +51,36 @@ final class MemberKey {
                         ? publishCluster(publication)
                         : write(publication, leaseId, () -> publishCluster(publication));
             }
-            case NoSuchLease<LeaseStep.Beat> gone -> grantAndWrite(publication);
-            case Silence<LeaseStep.Beat> silence -> new Done<>(false);
+            case NoSuchLease<EtcdStep.KeepAliveResult> gone -> grantAndWrite(publication);
+            case NoAnswer<EtcdStep.KeepAliveResult> silence -> new Done<>(false);
         });
     }
 
-    private LeaseStep<Boolean> grantAndWrite(Publication publication) {
+    private EtcdStep<Boolean> grantAndWrite(Publication publication) {
         var earlier = lease;
         lease = Optional.empty();
-        return new LeaseStep.Grant<>(publication.memberTtl(), reply -> switch (reply) {
+        return new EtcdStep.Grant<>(publication.memberTtl(), reply -> switch (reply) {
             case Answer<Long>(var leaseId) -> {
                 lease = Optional.of(new MemberLease(leaseId, publication.memberTtl()));
                 yield write(publication, leaseId, () -> revokeAndPublishCluster(earlier, publication));
             }
             case NoSuchLease<Long> never -> new Done<>(false);
-            case Silence<Long> silence -> new Done<>(false);
+            case NoAnswer<Long> silence -> new Done<>(false);
         });
     }
 
-    private LeaseStep<Boolean> revokeAndPublishCluster(Optional<MemberLease> earlier, Publication publication) {
+    private EtcdStep<Boolean> revokeAndPublishCluster(Optional<MemberLease> earlier, Publication publication) {
         // Best effort: otherwise the old lease expires.
-        return earlier.<LeaseStep<Boolean>>map(
-                        old -> new LeaseStep.Revoke<>(old.id(), _ -> publishCluster(publication)))
+        return earlier.<EtcdStep<Boolean>>map(
+                        old -> new EtcdStep.Revoke<>(old.id(), _ -> publishCluster(publication)))
                 .orElseGet(() -> publishCluster(publication));
     }
 
-    private LeaseStep<Boolean> write(Publication publication, long leaseId, Supplier<LeaseStep<Boolean>> then) {
+    private EtcdStep<Boolean> write(Publication publication, long leaseId, Supplier<EtcdStep<Boolean>> then) {
         return transact(LeaderTransactions.write(key.get(), publication.member(), leaseId), then);
     }
 
-    private LeaseStep<Boolean> publishCluster(Publication publication) {
+    private EtcdStep<Boolean> publishCluster(Publication publication) {
         if (!writtenAs.equals(publication.leader())) {
             // Another primary may have written these keys in between.
             writtenAs = publication.leader();
@@ -106,14 +106,14 @@ final class MemberKey {
         });
     }
 
-    private LeaseStep<Boolean> transact(EtcdTransaction transaction, Supplier<LeaseStep<Boolean>> then) {
-        return new LeaseStep.Transact<>(transaction, reply -> switch (reply) {
+    private EtcdStep<Boolean> transact(EtcdTransaction transaction, Supplier<EtcdStep<Boolean>> then) {
+        return new EtcdStep.Transact<>(transaction, reply -> switch (reply) {
             case Answer<EtcdTransaction.Answer>(var answer) -> answer.succeeded() ? then.get() : new Done<>(false);
             case NoSuchLease<EtcdTransaction.Answer> gone -> {
                 lease = Optional.empty();
                 yield new Done<>(false);
             }
-            case Silence<EtcdTransaction.Answer> silence -> new Done<>(false);
+            case NoAnswer<EtcdTransaction.Answer> silence -> new Done<>(false);
         });
     }
 }

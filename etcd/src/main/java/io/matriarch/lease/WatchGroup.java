@@ -99,7 +99,7 @@ final class WatchGroup {
         var reads = due.stream().flatMap(watch -> watch.reads().stream()).toList();
         var request = EtcdWire.request(new EtcdTransaction(List.of(), reads, List.of()));
         var reply = channels.ask(
-                Budget.of(ticker, WatchRule.PATIENCE), (channel, limit) -> EtcdCalls.txn(channel, request, limit));
+                Budget.of(ticker, WatchRule.POLL_TIMEOUT), (channel, limit) -> EtcdCalls.txn(channel, request, limit));
         var now = ticker.nanos();
         var from = 0;
         for (var watch : due) {

@@ -2,7 +2,7 @@ package io.matriarch.lease;
 
 import io.matriarch.lease.EtcdReply.Answer;
 import io.matriarch.lease.EtcdReply.NoSuchLease;
-import io.matriarch.lease.EtcdReply.Silence;
+import io.matriarch.lease.EtcdReply.NoAnswer;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,10 +14,10 @@ public final class WatchRule {
     public static final Duration POLL = Duration.ofSeconds(1);
 
     /** The timeout of a poll. */
-    public static final Duration PATIENCE = Duration.ofSeconds(1);
+    public static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
     /** After this time without an answer, etcd is reported as unreachable. */
-    public static final Duration SILENCE = Duration.ofSeconds(2);
+    public static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(2);
 
     private WatchRule() {}
 
@@ -26,16 +26,16 @@ public final class WatchRule {
      *
      * @param sinceAnswerNanos the time since etcd last answered an earlier poll
      */
-    public static Optional<LeaderKey> told(EtcdReply<EtcdTransaction.Answer> reply, long sinceAnswerNanos) {
+    public static Optional<LeaderKey> toReport(EtcdReply<EtcdTransaction.Answer> reply, long sinceAnswerNanos) {
         return switch (reply) {
             case Answer<EtcdTransaction.Answer>(var read) ->
                 Optional.of(LeadershipRule.observed(LeaderTransactions.snapshot(read)));
             case NoSuchLease<EtcdTransaction.Answer>(var why) -> silence(why, sinceAnswerNanos);
-            case Silence<EtcdTransaction.Answer>(var why) -> silence(why, sinceAnswerNanos);
+            case NoAnswer<EtcdTransaction.Answer>(var why) -> silence(why, sinceAnswerNanos);
         };
     }
 
     private static Optional<LeaderKey> silence(String why, long sinceAnswerNanos) {
-        return sinceAnswerNanos >= SILENCE.toNanos() ? Optional.of(new LeaderKey.Unknown(why)) : Optional.empty();
+        return sinceAnswerNanos >= UNREACHABLE_AFTER.toNanos() ? Optional.of(new LeaderKey.Unknown(why)) : Optional.empty();
     }
 }

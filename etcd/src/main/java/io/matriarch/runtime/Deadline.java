@@ -10,8 +10,8 @@ import java.time.Duration;
 public record Deadline(Ticker ticker, long atNanos) {
 
     /** The deadline that is this long from now. */
-    public static Deadline in(Duration patience, Ticker ticker) {
-        return new Deadline(ticker, ticker.nanos() + patience.toNanos());
+    public static Deadline in(Duration timeout, Ticker ticker) {
+        return new Deadline(ticker, ticker.nanos() + timeout.toNanos());
     }
 
     /** What is left; negative once it has passed. */

@@ -29,7 +29,7 @@ public final class TcpProbe {
      * @param ports one handshake each, spread over {@code patience} until one is answered: one lost packet is no verdict
      * @return empty when no socket could be opened on this host
      */
-    public static Optional<Result> of(NodeAddress address, List<Integer> ports, Duration patience) {
+    public static Optional<Result> of(NodeAddress address, List<Integer> ports, Duration timeout) {
         var host = InetAddress.ofLiteral(address.value());
         var channels = new ArrayList<SocketChannel>();
         try (var selector = Selector.open()) {
@@ -39,7 +39,7 @@ public final class TcpProbe {
                 channel.configureBlocking(false);
                 var answer = connect(channel, new InetSocketAddress(host, port), selector);
                 if (answer.isEmpty()) {
-                    answer = await(selector, patience.dividedBy(ports.size()));
+                    answer = await(selector, timeout.dividedBy(ports.size()));
                 }
                 if (answer.isPresent()) {
                     return answer;

@@ -121,11 +121,11 @@ final class DeciderProtocolIT {
         return call(DeciderProtocol.grant(TTL));
     }
 
-    private <T> T call(LeaseStep<Optional<T>> step) {
+    private <T> T call(EtcdStep<Optional<T>> step) {
         return run(step).orElseThrow();
     }
 
-    private <T> T run(LeaseStep<T> step) {
+    private <T> T run(EtcdStep<T> step) {
         var result = new CompletableFuture<T>();
         caller.call(step, PATIENCE, result::complete);
         return result.join();

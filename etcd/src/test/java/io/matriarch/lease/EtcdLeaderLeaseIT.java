@@ -89,7 +89,7 @@ class EtcdLeaderLeaseIT {
         one.recordStandbys(held, standbys, 0, PATIENCE);
 
         assertThat(one.publish(leading("pg-test-1", held, "7"), PATIENCE)).isTrue();
-        var keys = two.shown(List.of("leader", "members/a", "sync"), PATIENCE).orElseThrow();
+        var keys = two.readPublished(List.of("leader", "members/a", "sync"), PATIENCE).orElseThrow();
         assertThat(keys).containsEntry("leader", "a").containsKey("members/a");
         assertThat(keys.get("sync")).contains("\"leader\":\"a\"", "\"sync_standby\":\"b\"");
         assertThat(StandbyKey.parse(keys.getOrDefault("sync", ""))).contains(standbys);

@@ -118,7 +118,7 @@ class LeaseProtocolTest {
                         Recording.Recorded.class,
                         done -> assertThat(done.standbys().record()).isEqualTo(next));
         etcd.expires("/pg/pg-test/leader");
-        assertThat(record(one, 1, next.arrived(), etcd.revision)).isInstanceOf(Recording.NotRecorded.class);
+        assertThat(record(one, 1, next.completed(), etcd.revision)).isInstanceOf(Recording.NotRecorded.class);
     }
 
     @Test
@@ -161,10 +161,10 @@ class LeaseProtocolTest {
 
     private long affirmedAt() {
         var transactions = new LeaderTransactions(LeaderKeys.of("/pg/", ONE.cluster()));
-        return etcd.run(new LeaseStep.Transact<LeaderSnapshot>(transactions.read(), reply -> switch (reply) {
+        return etcd.run(new EtcdStep.Transact<LeaderSnapshot>(transactions.read(), reply -> switch (reply) {
                     case EtcdReply.Answer<EtcdTransaction.Answer>(var answer) ->
-                        new LeaseStep.Done<>(LeaderTransactions.snapshot(answer));
-                    case EtcdReply.NoSuchLease<EtcdTransaction.Answer> _, EtcdReply.Silence<EtcdTransaction.Answer> _ ->
+                        new EtcdStep.Done<>(LeaderTransactions.snapshot(answer));
+                    case EtcdReply.NoSuchLease<EtcdTransaction.Answer> _, EtcdReply.NoAnswer<EtcdTransaction.Answer> _ ->
                         throw new AssertionError(reply);
                 }))
                 .epochRevision();
@@ -201,7 +201,7 @@ class LeaseProtocolTest {
     /** pg-test-1 leads in epoch 1, and only its own set is in force. */
     private StoredStandbys settled() {
         var first = stored(taken(one, 1, Optional.of(OF_ONE), Optional.empty()));
-        return record(one, 1, first.record().arrived(), first.revision()) instanceof Recording.Recorded(var standbys)
+        return record(one, 1, first.record().completed(), first.revision()) instanceof Recording.Recorded(var standbys)
                 ? standbys
                 : first;
     }
@@ -233,23 +233,23 @@ class LeaseProtocolTest {
         private final TreeMap<String, Stored> keys = new TreeMap<>();
         private long leases;
 
-        <R> R run(LeaseStep<R> first) {
+        <R> R run(EtcdStep<R> first) {
             var step = first;
             while (true) {
                 switch (step) {
-                    case LeaseStep.Done<R>(var result) -> {
+                    case EtcdStep.Done<R>(var result) -> {
                         return result;
                     }
-                    case LeaseStep.Transact<R>(var transaction, var then) ->
+                    case EtcdStep.Transact<R>(var transaction, var then) ->
                         step = then.apply(new EtcdReply.Answer<>(commit(transaction)));
-                    case LeaseStep.Grant<R>(var _, var then) -> step = then.apply(new EtcdReply.Answer<>(++leases));
-                    case LeaseStep.Revoke<R>(var lease, var then) -> {
+                    case EtcdStep.Grant<R>(var _, var then) -> step = then.apply(new EtcdReply.Answer<>(++leases));
+                    case EtcdStep.Revoke<R>(var lease, var then) -> {
                         revoked.add(lease);
                         keys.values().removeIf(stored -> stored.leaseId() == lease);
                         step = then.apply(new EtcdReply.Answer<>(true));
                     }
-                    case LeaseStep.KeepAlive<R>(var _, var read, var then) ->
-                        step = then.apply(new EtcdReply.Answer<>(new LeaseStep.Beat(10, commit(read))));
+                    case EtcdStep.KeepAlive<R>(var _, var read, var then) ->
+                        step = then.apply(new EtcdReply.Answer<>(new EtcdStep.KeepAliveResult(10, commit(read))));
                 }
             }
         }
@@ -290,7 +290,7 @@ class LeaseProtocolTest {
             return switch (condition) {
                 case EtcdTransaction.Condition.Unchanged(var key, var modRevision) ->
                     Optional.ofNullable(keys.get(key)).map(Stored::modRevision).orElse(0L) == modRevision;
-                case EtcdTransaction.Condition.Says(var key, var value) ->
+                case EtcdTransaction.Condition.HasValue(var key, var value) ->
                     get(key).filter(value::equals).isPresent();
             };
         }

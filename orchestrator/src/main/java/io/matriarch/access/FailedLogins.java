@@ -10,11 +10,11 @@ import java.util.LinkedHashMap;
  */
 public final class FailedLogins {
 
-    public static final int MOST_PER_ADDRESS = 10;
+    public static final int MAX_PER_ADDRESS = 10;
     public static final Duration WINDOW = Duration.ofMinutes(1);
 
     /** Limits a sender that has many addresses. */
-    private static final int MOST_OF_ALL_ADDRESSES = 600;
+    private static final int MAX_TOTAL = 600;
 
     private static final int ADDRESSES_KEPT = 4_096;
 
@@ -39,12 +39,12 @@ public final class FailedLogins {
 
     private final Ticker ticker;
     private final LinkedHashMap<String, Window> byAddress = new LinkedHashMap<>();
-    private Window ofAll;
+    private Window total;
     private long unlogged;
 
     public FailedLogins(Ticker ticker) {
         this.ticker = ticker;
-        this.ofAll = new Window(ticker.nanos(), 0);
+        this.total = new Window(ticker.nanos(), 0);
     }
 
     public synchronized Verdict count(String address) {
@@ -54,12 +54,12 @@ public final class FailedLogins {
         if (byAddress.size() > ADDRESSES_KEPT) {
             byAddress.pollFirstEntry();
         }
-        if (own.failures() > MOST_PER_ADDRESS) {
+        if (own.failures() > MAX_PER_ADDRESS) {
             return new Verdict(true, own.left(now), ++unlogged);
         }
-        ofAll = ofAll.withFailure(now);
-        if (ofAll.failures() > MOST_OF_ALL_ADDRESSES) {
-            return new Verdict(true, ofAll.left(now), ++unlogged);
+        total = total.withFailure(now);
+        if (total.failures() > MAX_TOTAL) {
+            return new Verdict(true, total.left(now), ++unlogged);
         }
         var verdict = new Verdict(false, Duration.ZERO, unlogged);
         unlogged = 0;

@@ -21,12 +21,12 @@ public final class PendingConnections<C> {
 
     private record Opened(String address, long atNanos) {}
 
-    private final int most;
+    private final int limit;
     private final Ticker ticker;
     private final Map<C, Opened> pending = new LinkedHashMap<>();
 
-    public PendingConnections(int most, Ticker ticker) {
-        this.most = most;
+    public PendingConnections(int limit, Ticker ticker) {
+        this.limit = limit;
         this.ticker = ticker;
     }
 
@@ -53,7 +53,7 @@ public final class PendingConnections<C> {
     }
 
     private Optional<Map.Entry<C, Opened>> toDisplace() {
-        if (pending.size() < most) {
+        if (pending.size() < limit) {
             return Optional.empty();
         }
         var counts = pending.values().stream().collect(Collectors.groupingBy(Opened::address, Collectors.counting()));

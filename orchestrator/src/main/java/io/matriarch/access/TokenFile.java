@@ -15,19 +15,19 @@ import java.util.random.RandomGenerator;
 /** A file that holds one token, with or without a line break at its end. */
 public record TokenFile(Path path) {
 
-    private static final int LONGEST = 512;
+    private static final int MAX_LENGTH = 512;
 
     /** @throws IOException when it cannot be read or holds no token; the message names the file and quotes nothing of it */
     public Secret read() throws IOException {
         String text;
         try (var in = Files.newInputStream(path)) {
-            text = new String(in.readNBytes(2 * LONGEST), StandardCharsets.ISO_8859_1).strip();
+            text = new String(in.readNBytes(2 * MAX_LENGTH), StandardCharsets.ISO_8859_1).strip();
         } catch (IOException failed) {
             throw failure("read", failed);
         }
-        if (!text.matches("[\\x21-\\x7E]{1," + LONGEST + "}")) {
+        if (!text.matches("[\\x21-\\x7E]{1," + MAX_LENGTH + "}")) {
             throw new IOException(
-                    "%s: expected one token of 1 to %d printable characters without spaces".formatted(path, LONGEST));
+                    "%s: expected one token of 1 to %d printable characters without spaces".formatted(path, MAX_LENGTH));
         }
         return new Secret(text);
     }

@@ -79,7 +79,7 @@ public final class TokenVerifier {
 
     /** Blocks, at most for twice the timeout of {@code use}. */
     public Lookup find(String hash, Use use) {
-        var tokens = youngerThan(use.current).or(() -> readAnew(use.timeout));
+        var tokens = youngerThan(use.current).or(() -> readAgain(use.timeout));
         if (tokens.isPresent()) {
             return found(tokens.get(), hash).orElseGet(Lookup.NoSuchToken::new);
         }
@@ -99,7 +99,7 @@ public final class TokenVerifier {
                 .map(read -> read.byHash().join());
     }
 
-    private Optional<Map<String, StoredToken>> readAnew(Duration timeout) {
+    private Optional<Map<String, StoredToken>> readAgain(Duration timeout) {
         var before = readsBegun();
         var read = runningOrAfter(before);
         if (read.number() == before && await(read, timeout).isPresent()) {

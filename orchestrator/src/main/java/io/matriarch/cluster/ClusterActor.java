@@ -22,10 +22,10 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.journal.ClusterLog;
 import io.matriarch.cluster.internal.journal.JournalCheck;
-import io.matriarch.cluster.internal.site.SiteCourier;
+import io.matriarch.cluster.internal.site.SiteMessenger;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.node.NodeCommand;
-import io.matriarch.node.NodeNews;
+import io.matriarch.node.NodeEvent;
 import io.matriarch.persistence.journal.SnapshotPolicy;
 import io.matriarch.persistence.projection.EventTags;
 import io.matriarch.protocol.access.Attribution;
@@ -35,7 +35,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
@@ -92,7 +92,7 @@ public final class ClusterActor
 
     /** Asks what the backup repositories of one host hold. */
     public record ReadCatalog(
-            InstanceId instance, boolean archivesFirst, ActorRef<Catalog> replyTo, Optional<RestoreQuery> query)
+            InstanceId instance, boolean archivesFirst, ActorRef<BackupCatalog> replyTo, Optional<RestoreQuery> query)
             implements Message {}
 
     /** A message from a {@link Mailbox}. It is dropped if the actor has recovered since. */
@@ -100,13 +100,13 @@ public final class ClusterActor
         long incarnation();
     }
 
-    record FromNode(NodeNews news, long number, long incarnation, long sentNanos) implements Callback {}
+    record FromNode(NodeEvent news, long number, long incarnation, long sentNanos) implements Callback {}
 
     record KeySeen(LeaderKey key, long incarnation) implements Callback {}
 
     record JournalAnswered(JournalCheck.Head head, long incarnation) implements Callback {}
 
-    /** A call of the {@link DeciderKey} or the {@link Drivers} has its answer, which {@code step} takes. */
+    /** A call of the {@link DeciderKey} or the {@link OperationDrivers} has its answer, which {@code step} takes. */
     record CallCompleted(Runnable step, long incarnation) implements Callback {}
 
     /** @param supervisor tells it from a later supervisor of the same instance */
@@ -124,7 +124,7 @@ public final class ClusterActor
 
     private final ActorContext<Message> context;
     private final ClusterName name;
-    private final Surroundings surroundings;
+    private final ClusterDependencies dependencies;
     private final Reconciler reconciler;
     private final ClusterLog log;
     private final AttributionAdapter attributions = new AttributionAdapter();
@@ -139,24 +139,24 @@ public final class ClusterActor
             TimerScheduler<Message> timers,
             ClusterName name,
             PersistenceId persistenceId,
-            Surroundings surroundings,
-            SiteCourier.Clusters others) {
+            ClusterDependencies dependencies,
+            SiteMessenger.Clusters others) {
         super(persistenceId, RECOVER_AGAIN);
         this.context = context;
         this.name = name;
-        this.surroundings = surroundings;
+        this.dependencies = dependencies;
         this.log = new ClusterLog(name, context::getLog);
         this.mailbox = new Mailbox(context.getSelf(), 0);
-        this.reconciler = new Reconciler(context, timers, name, surroundings, others, mailbox, this::sequence);
+        this.reconciler = new Reconciler(context, timers, name, dependencies, others, mailbox, this::sequence);
         this.journalCheck = journalCheck(mailbox, reconciler.idleWatch());
     }
 
     /** The behavior of the cluster {@code name}. Its other site may be a cluster of this installation. */
     public static Behavior<Message> create(
-            ClusterName name, PersistenceId persistenceId, Surroundings surroundings, SiteCourier.Clusters others) {
+            ClusterName name, PersistenceId persistenceId, ClusterDependencies dependencies, SiteMessenger.Clusters others) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            var actor = new ClusterActor(context, timers, name, persistenceId, surroundings, others);
-            return Behaviors.supervise(LooksThroughStash.around(Behaviors.intercept(() -> actor.reads, actor)))
+            var actor = new ClusterActor(context, timers, name, persistenceId, dependencies, others);
+            return Behaviors.supervise(StashFailureUnwrapper.around(Behaviors.intercept(() -> actor.reads, actor)))
                     .onFailure(BehindTheJournalException.class, RECOVER_AGAIN);
         }));
     }
@@ -285,7 +285,7 @@ public final class ClusterActor
             return record(events);
         }
         // Most reports repeat the last one. Unless an operation is running, the next tick is early enough for those.
-        return repeated && ClusterCondition.isCalm(state) ? Effect().noReply() : react(state);
+        return repeated && ClusterCondition.hasStablePrimary(state) ? Effect().noReply() : react(state);
     }
 
     /**
@@ -347,7 +347,7 @@ public final class ClusterActor
 
     private JournalCheck journalCheck(Mailbox to, IdleWatch idle) {
         return new JournalCheck(
-                context.getSystem(), surroundings.journal(), persistenceId().id(), head -> {
+                context.getSystem(), dependencies.journal(), persistenceId().id(), head -> {
                     if (!idle.isIdleAt(head.last())) {
                         to.journalAnswered(head);
                     }

@@ -6,7 +6,7 @@ import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
@@ -46,7 +46,7 @@ public interface ClusterGateway {
      * @param archivesFirst whether a primary first archives its current WAL segment
      * @param query present if it is read for one restore
      */
-    CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query);
+    CompletionStage<BackupCatalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query);
 
     /** Has PgBouncer on one member renew its server connections. A timeout gives an "unknown" answer. */
     CompletionStage<Reconnection> reconnect(InstanceId instance);

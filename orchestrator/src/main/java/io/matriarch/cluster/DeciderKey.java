@@ -9,7 +9,7 @@ import io.matriarch.lease.DeciderProtocol;
 import io.matriarch.lease.DeciderView;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.lease.WatchRule;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.LoggedDecision;
@@ -38,13 +38,13 @@ import org.slf4j.LoggerFactory;
 final class DeciderKey {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeciderKey.class);
-    private static final Duration PATIENCE = WatchRule.PATIENCE;
+    private static final Duration TIMEOUT = WatchRule.POLL_TIMEOUT;
     private static final Duration RETRY = Duration.ofMillis(200);
 
     /** One in this many renewals also reads the key, which another orchestrator or an operator may have changed. */
     private static final int READ_EVERY = 10;
 
-    private static final Duration PAUSE_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(3);
     private static final String PAUSE_NOT_STORED =
             "etcd does not have the pause yet, so it binds the orchestrator but not the agents, which may still fail over by themselves";
 
@@ -57,7 +57,7 @@ final class DeciderKey {
     /** Entries of the log that begins at {@code base}, after the first {@code skipped}. */
     private record Page(long base, int skipped, List<LoggedDecision> entries, ClusterState theirs) {}
 
-    private record Turn(long at, long sequence) {}
+    private record LastRun(long at, long sequence) {}
 
     private record Unanswered(CommandAnswer.Accepted answer, Consumer<CommandAnswer> reply, long since) {}
 
@@ -75,7 +75,7 @@ final class DeciderKey {
 
     private Optional<Page> page = Optional.empty();
     private Optional<Long> endedAt = Optional.empty();
-    private Optional<Turn> lastTurn = Optional.empty();
+    private Optional<LastRun> lastRun = Optional.empty();
     /** When the actor resumed after a stall longer than {@link Timings#tolerance}. */
     private Optional<Long> resumedAt = Optional.empty();
 
@@ -123,9 +123,9 @@ final class DeciderKey {
         }
         if (!calling) {
             if (isHeld()) {
-                keep(state, sequence, seen);
+                maintain(state, sequence, seen);
             } else {
-                seek(state, sequence, seen, now);
+                tryToAcquire(state, sequence, seen, now);
             }
         }
         return List.of();
@@ -133,14 +133,14 @@ final class DeciderKey {
 
     /** While the actor only waits for its journal, its supervisors keep running, so that is no stall. */
     void noticeStall(ClusterState state, long sequence) {
-        if (lastTurn.filter(last -> last.sequence() == sequence && isOlder(last.at(), tolerance(state)))
+        if (lastRun.filter(last -> last.sequence() == sequence && isOlder(last.at(), tolerance(state)))
                 .isPresent()) {
             resumedAt = Optional.of(ticker.nanos());
         }
-        lastTurn = Optional.of(new Turn(ticker.nanos(), sequence));
+        lastRun = Optional.of(new LastRun(ticker.nanos(), sequence));
     }
 
-    private void keep(ClusterState state, long sequence, Observations seen) {
+    private void maintain(ClusterState state, long sequence, Observations seen) {
         var held = lease.orElseThrow();
         var ttl = ttl(state);
         if (!isWanted(state, seen)) {
@@ -153,8 +153,8 @@ final class DeciderKey {
         }
     }
 
-    private void seek(ClusterState state, long sequence, Observations seen, Instant now) {
-        var view = reading.filter(last -> !isOlder(last.sentAt(), PATIENCE)).map(Reading::view);
+    private void tryToAcquire(ClusterState state, long sequence, Observations seen, Instant now) {
+        var view = reading.filter(last -> !isOlder(last.sentAt(), TIMEOUT)).map(Reading::view);
         if (view.isPresent() && unimported(state, sequence, view.get()) > 0) {
             readLog(state, view.get());
         } else if (view.isPresent()
@@ -171,7 +171,7 @@ final class DeciderKey {
         } else {
             var pause = reading.isEmpty() || isWanted(state, seen) ? RETRY : WatchRule.POLL;
             if (endedAt.filter(at -> !isOlder(at, pause)).isEmpty()) {
-                look(protocol.read());
+                readKeys(protocol.read());
             }
         }
     }
@@ -190,8 +190,8 @@ final class DeciderKey {
      * changed. One with an outdated journal would overwrite a newer state.
      */
     private boolean isWanted(ClusterState state, Observations seen) {
-        var hears = seen.nodes().values().stream().anyMatch(node -> node.word().isPresent());
-        return (hears || !isStored(commandedAt)) && !JournalGap.exists(state, seen);
+        var hasReports = seen.nodes().values().stream().anyMatch(node -> node.currentReport().isPresent());
+        return (hasReports || !isStored(commandedAt)) && !JournalGap.exists(state, seen);
     }
 
     /**
@@ -217,7 +217,7 @@ final class DeciderKey {
     private boolean mayReplaceAgent(ClusterState state, Observations seen, Instant now) {
         return !isStored(commandedAt)
                 || state.instances().keySet().stream()
-                        .allMatch(id -> seen.node(id).word().isPresent())
+                        .allMatch(id -> seen.node(id).currentReport().isPresent())
                 || seen.attachedSince()
                         .filter(since -> !now.isBefore(since.plus(tolerance(state))))
                         .isPresent();
@@ -280,7 +280,7 @@ final class DeciderKey {
     /** Whether the actor may record and order anything now. Without etcd it may, since a primary then depends on it, unless agents are ahead. */
     boolean mayReact(ClusterState state, long sequence, Observations seen) {
         var hasAsked =
-                endedAt.filter(at -> !isOlder(at, ttl(state).plus(PATIENCE))).isPresent();
+                endedAt.filter(at -> !isOlder(at, ttl(state).plus(TIMEOUT))).isPresent();
         return isConfirmed(state) || (hasAsked && !isBehindAgents(state, sequence, seen) && !isAcquiring(state, seen));
     }
 
@@ -340,7 +340,7 @@ final class DeciderKey {
     private void answerPauses() {
         while (!pauses.isEmpty()
                 && (isStored(pauses.peek().answer().sequence())
-                        || isOlder(pauses.peek().since(), PAUSE_PATIENCE))) {
+                        || isOlder(pauses.peek().since(), PAUSE_TIMEOUT))) {
             var pause = pauses.remove();
             pause.reply()
                     .accept(
@@ -357,7 +357,7 @@ final class DeciderKey {
 
     /** The cluster was removed: its keys are deleted, as far as etcd answers. */
     void forget() {
-        reading.filter(_ -> isHeld()).ifPresent(last -> etcd.call(protocol.forget(last.view()), PATIENCE, _ -> {}));
+        reading.filter(_ -> isHeld()).ifPresent(last -> etcd.call(protocol.forget(last.view()), TIMEOUT, _ -> {}));
     }
 
     private boolean isHeld() {
@@ -377,7 +377,7 @@ final class DeciderKey {
 
     /** Releases the key if it is held. */
     void release() {
-        lease.ifPresent(held -> etcd.call(DeciderProtocol.release(held.id()), PATIENCE, _ -> {}));
+        lease.ifPresent(held -> etcd.call(DeciderProtocol.release(held.id()), TIMEOUT, _ -> {}));
         lease = Optional.empty();
     }
 
@@ -398,11 +398,11 @@ final class DeciderKey {
     }
 
     private void store(ClusterState state, long sequence) {
-        look(protocol.store(
+        readKeys(protocol.store(
                 reading.orElseThrow().view(), lease.orElseThrow().id(), new DeciderView.Base(sequence, state)));
     }
 
-    private void look(LeaseStep<Optional<DeciderView>> step) {
+    private void readKeys(EtcdStep<Optional<DeciderView>> step) {
         var sentAt = ticker.nanos();
         call(step, view -> {
             if (view.base().revision() != baseRevision) {
@@ -435,11 +435,11 @@ final class DeciderKey {
         });
     }
 
-    private <T> void call(LeaseStep<Optional<T>> step, Consumer<T> answered) {
+    private <T> void call(EtcdStep<Optional<T>> step, Consumer<T> answered) {
         calling = true;
         etcd.call(
                 step,
-                PATIENCE,
+                TIMEOUT,
                 result -> inActor.accept(() -> {
                     calling = false;
                     endedAt = Optional.of(ticker.nanos());

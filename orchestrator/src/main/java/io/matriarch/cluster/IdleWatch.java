@@ -5,8 +5,8 @@ import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.cluster.internal.idle.Idleness;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
-import io.matriarch.node.NodeNews;
-import io.matriarch.node.internal.NewsListener;
+import io.matriarch.node.NodeEvent;
+import io.matriarch.node.internal.NodeListener;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
@@ -21,19 +21,19 @@ import org.jspecify.annotations.Nullable;
  * Replaces the actor of an {@link Idleness idle} cluster, on the threads of the links and without a timer. It records
  * reports that change nothing, and renews the decider key on those of the primary. Anything else wakes the actor.
  *
- * <p>From {@link #begin} to {@link #end} the actor must not touch its observations or the objects in the {@link Loan};
+ * <p>From {@link #begin} to {@link #end} the actor must not touch its observations or the objects in the {@link IdleState};
  * this object's lock guards them.
  */
-final class IdleWatch implements NewsListener {
+final class IdleWatch implements NodeListener {
 
     /** @param until the cluster's nearest deadline */
-    record Loan(
+    record IdleState(
             ClusterState state,
             long sequence,
             Instant until,
             SteadyClock clock,
             ClockWatch clockWatch,
-            OwnStall stall,
+            StallDetector stall,
             Optional<DeciderKey> key) {
 
         private boolean holdsKey() {
@@ -41,11 +41,11 @@ final class IdleWatch implements NewsListener {
         }
     }
 
-    private final ObjLongConsumer<NodeNews> actor;
+    private final ObjLongConsumer<NodeEvent> actor;
     private final Runnable wake;
 
     /** Dropped when the actor is woken, so the decider key expires if it then does not run. */
-    private @Nullable Loan loan;
+    private @Nullable IdleState idleState;
 
     private @Nullable Observations seen;
     private long sent;
@@ -57,7 +57,7 @@ final class IdleWatch implements NewsListener {
     private final Set<InstanceId> late = new HashSet<>();
 
     /** @param actor receives each supervisor's message with its number */
-    IdleWatch(ObjLongConsumer<NodeNews> actor, Runnable wake) {
+    IdleWatch(ObjLongConsumer<NodeEvent> actor, Runnable wake) {
         this.actor = actor;
         this.wake = wake;
     }
@@ -65,14 +65,14 @@ final class IdleWatch implements NewsListener {
     /**
      * Takes over, unless messages are waiting for the actor, which a heartbeat would overtake.
      *
-     * @param heard the number of the last message that the actor has handled
+     * @param handled the number of the last message that the actor has handled
      */
-    synchronized boolean begin(Loan offered, Observations observations, long heard) {
+    synchronized boolean begin(IdleState offered, Observations observations, long handled) {
         late.retainAll(offered.state().instances().keySet());
-        if (heard != sent || !late.isEmpty() || !offered.holdsKey()) {
+        if (handled != sent || !late.isEmpty() || !offered.holdsKey()) {
             return false;
         }
-        loan = offered;
+        idleState = offered;
         seen = observations;
         return true;
     }
@@ -80,7 +80,7 @@ final class IdleWatch implements NewsListener {
     /** Returns the observations if it had taken over. */
     synchronized Optional<Observations> end() {
         var last = Optional.ofNullable(seen);
-        loan = null;
+        idleState = null;
         seen = null;
         return last;
     }
@@ -91,21 +91,21 @@ final class IdleWatch implements NewsListener {
     }
 
     @Override
-    public synchronized void accept(NodeNews news) {
-        loan = null;
+    public synchronized void accept(NodeEvent news) {
+        idleState = null;
         late.remove(news.instance());
         actor.accept(news, ++sent);
     }
 
     @Override
-    public synchronized boolean takesHeartbeat(NodeNews.Reported reported) {
-        var lent = loan;
-        if (lent == null || seen == null || !Sightings.isRepeated(seen, reported)) {
+    public synchronized boolean takesHeartbeat(NodeEvent.Reported reported) {
+        var lent = idleState;
+        if (lent == null || seen == null || !NodeObservations.isRepeated(seen, reported)) {
             return false;
         }
         var now = lent.clock().instant();
         var id = reported.instance();
-        var next = Sightings.add(lent.state(), seen, reported, now);
+        var next = NodeObservations.add(lent.state(), seen, reported, now);
         var isLate = !seen.node(id)
                 .reportedAfter(now.minus(Timings.of(lent.state().settings()).lateReport()));
         if (isLate || Idleness.figuresMatter(seen.node(id), next.node(id))) {
@@ -121,11 +121,11 @@ final class IdleWatch implements NewsListener {
         return true;
     }
 
-    private void keep(Loan lent, DecisionContext context) {
+    private void keep(IdleState lent, DecisionContext context) {
         if (context.now().isBefore(lent.until())
                 && lent.holdsKey()
                 && lent.clockWatch().correction(context, lent.clock().gap()).isEmpty()) {
-            lent.key().ifPresent(key -> key.advance(lent.state(), lent.sequence(), context.seen(), context.now()));
+            lent.key().ifPresent(key -> key.advance(lent.state(), lent.sequence(), context.observations(), context.now()));
         } else {
             interrupt();
         }
@@ -139,7 +139,7 @@ final class IdleWatch implements NewsListener {
 
     /** Hands an answer of etcd to the decider key; false if the actor has to do that. */
     synchronized boolean takesAnswer(Runnable step) {
-        var lent = loan;
+        var lent = idleState;
         if (lent == null) {
             return false;
         }
@@ -152,12 +152,12 @@ final class IdleWatch implements NewsListener {
 
     /** Whether the cluster is idle with that many events. */
     synchronized boolean isIdleAt(long sequence) {
-        return loan != null && loan.sequence() == sequence;
+        return idleState != null && idleState.sequence() == sequence;
     }
 
     private void interrupt() {
-        if (loan != null) {
-            loan = null;
+        if (idleState != null) {
+            idleState = null;
             wake.run();
         }
     }

@@ -11,10 +11,10 @@ import io.matriarch.lease.LeaderWatch.LeaderKey;
 record Mailbox(ActorRef<ClusterActor.Message> actor, long incarnation) {
 
     /** Supervisors send straight to the actor, because a message adapter would add a step to each message. */
-    IdleWatch idleWatch(Surroundings surroundings) {
+    IdleWatch idleWatch(ClusterDependencies dependencies) {
         return new IdleWatch(
                 (news, number) -> actor.tell(new ClusterActor.FromNode(
-                        news, number, incarnation, surroundings.ticker().nanos())),
+                        news, number, incarnation, dependencies.ticker().nanos())),
                 () -> actor.tell(ClusterActor.Tick.TICK));
     }
 

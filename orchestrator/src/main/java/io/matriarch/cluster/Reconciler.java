@@ -8,15 +8,15 @@ import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.clock.ClockWatch;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.cluster.internal.idle.Idleness;
-import io.matriarch.cluster.internal.site.SiteCourier;
+import io.matriarch.cluster.internal.site.SiteMessenger;
 import io.matriarch.failover.Assessment.Need;
-import io.matriarch.failover.Deposed;
+import io.matriarch.failover.UnfencedPrimaries;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.lease.LeaderWatch;
 import io.matriarch.node.NodeCommand;
 import io.matriarch.node.NodeConnector.Reach;
-import io.matriarch.node.NodeNews;
+import io.matriarch.node.NodeEvent;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -50,20 +50,20 @@ final class Reconciler {
     private final ActorContext<ClusterActor.Message> context;
     private final TimerScheduler<ClusterActor.Message> timers;
     private final ClusterName name;
-    private final Surroundings surroundings;
-    private final SiteCourier.Clusters others;
+    private final ClusterDependencies dependencies;
+    private final SiteMessenger.Clusters others;
     private final LongSupplier sequence;
     private final SteadyClock clock;
     private final LeaderKeyWatch watch;
 
     private Mailbox mailbox;
     private IdleWatch idle;
-    private Crew supervisors;
-    private Drivers drivers;
+    private NodeSupervisors supervisors;
+    private OperationDrivers drivers;
     private Observations seen;
     private ClockWatch clockWatch;
     private Optional<DeciderKey> deciderKey = Optional.empty();
-    private OwnStall stall = new OwnStall();
+    private StallDetector stall = new StallDetector();
     private BackupCalendar calendar = BackupCalendar.from(ClusterDecider.RULES, Instant.MIN);
     private Duration tickEvery = TICK;
     private Instant refreshedAt = Instant.MIN;
@@ -75,24 +75,24 @@ final class Reconciler {
             ActorContext<ClusterActor.Message> context,
             TimerScheduler<ClusterActor.Message> timers,
             ClusterName name,
-            Surroundings surroundings,
-            SiteCourier.Clusters others,
+            ClusterDependencies dependencies,
+            SiteMessenger.Clusters others,
             Mailbox mailbox,
             LongSupplier sequence) {
         this.context = context;
         this.timers = timers;
         this.name = name;
-        this.surroundings = surroundings;
+        this.dependencies = dependencies;
         this.others = others;
         this.mailbox = mailbox;
         this.sequence = sequence;
-        this.watch = new LeaderKeyWatch(surroundings.leaders());
-        this.clock = new SteadyClock(surroundings.clock(), surroundings.ticker());
+        this.watch = new LeaderKeyWatch(dependencies.leaders());
+        this.clock = new SteadyClock(dependencies.clock(), dependencies.ticker());
         this.seen = Observations.none(clock.instant());
         this.clockWatch = new ClockWatch(ClusterState.unknown(name));
-        this.idle = mailbox.idleWatch(surroundings);
-        this.supervisors = new Crew(context, surroundings, idle);
-        this.drivers = new Drivers(surroundings, others, mailbox::run);
+        this.idle = mailbox.idleWatch(dependencies);
+        this.supervisors = new NodeSupervisors(context, dependencies, idle);
+        this.drivers = new OperationDrivers(dependencies, others, mailbox::run);
     }
 
     /**
@@ -104,9 +104,9 @@ final class Reconciler {
         mailbox = next;
         seen = Observations.none(clock.instant());
         handled = 0;
-        idle = mailbox.idleWatch(surroundings);
-        supervisors = new Crew(context, surroundings, idle);
-        drivers = new Drivers(surroundings, others, mailbox::run);
+        idle = mailbox.idleWatch(dependencies);
+        supervisors = new NodeSupervisors(context, dependencies, idle);
+        drivers = new OperationDrivers(dependencies, others, mailbox::run);
         refreshedAt = Instant.MIN;
         calendar = BackupCalendar.from(ClusterDecider.RULES, clock.instant());
         tick(TICK);
@@ -114,7 +114,7 @@ final class Reconciler {
 
     /** Releasing the decider key lets the agents take over at once, also when the journal has failed. */
     void stop() {
-        surroundings.connector().prefer(name, false);
+        dependencies.connector().prefer(name, false);
         deciderKey.ifPresent(DeciderKey::release);
         deciderKey = Optional.empty();
         watch.close();
@@ -124,7 +124,7 @@ final class Reconciler {
         return idle;
     }
 
-    Crew supervisors() {
+    NodeSupervisors supervisors() {
         return supervisors;
     }
 
@@ -152,12 +152,12 @@ final class Reconciler {
         });
     }
 
-    CommandTurn decide(ClusterState state, ClusterActor.Execute execute) {
+    CommandResult decide(ClusterState state, ClusterActor.Execute execute) {
         // Writing the command's events would hide a stall that has just ended.
         var _ = isCatchingUp();
         deciderKey.ifPresent(key -> key.noticeStall(state, sequence.getAsLong()));
         if (execute.notAfter().filter(clock.peek()::isAfter).isPresent()) {
-            return CommandTurn.refusing(new Refusal.NotReady(
+            return CommandResult.refusing(new Refusal.NotReady(
                     name, "the command has waited too long for its orchestrator, and was not executed"));
         }
         if (state.lifecycle() == Lifecycle.UNKNOWN && clock.gap().abs().compareTo(ClockWatch.NOTICEABLE) > 0) {
@@ -167,8 +167,8 @@ final class Reconciler {
         var command = execute.request().command();
         var result = deciderKey
                 .flatMap(key -> key.refusal(state, sequence.getAsLong(), seen, command))
-                .map(CommandTurn::refusing)
-                .orElseGet(() -> CommandTurn.of(decision, execute.request(), context.getLog()));
+                .map(CommandResult::refusing)
+                .orElseGet(() -> CommandResult.of(decision, execute.request(), context.getLog()));
         if (result.isAccepted() && command instanceof ClusterCommand.Apply(var spec)) {
             onApplied(state, spec);
         }
@@ -182,7 +182,7 @@ final class Reconciler {
         }
         seen = seen.applied(spec, clock.instant());
         // What was declared before may have been changed by hand.
-        supervisors.remindOfDeclaration();
+        supervisors.resendConfiguration();
     }
 
     /** Answers a command whose events are in the journal. */
@@ -195,31 +195,31 @@ final class Reconciler {
     }
 
     /** Whether the message is a report that differs from the agent's last one only in its figures. */
-    boolean isRepeated(NodeNews news) {
-        return Sightings.isRepeated(seen, news);
+    boolean isRepeated(NodeEvent news) {
+        return NodeObservations.isRepeated(seen, news);
     }
 
     /** Adds a supervisor's message to the observations. Returns the events that record a step of a major upgrade. */
     List<ClusterEvent> observe(ClusterState state, ClusterActor.FromNode message) {
         handled = message.number();
-        seen = Sightings.add(state, seen, message.news(), clock.instant());
+        seen = NodeObservations.add(state, seen, message.news(), clock.instant());
         switch (message.news()) {
-            case NodeNews.FenceEnded(var instance, var outcome) ->
+            case NodeEvent.FenceEnded(var instance, var outcome) ->
                 supervisors.fenceEnded(instance, outcome, clock.instant());
-            case NodeNews.Requested requested ->
+            case NodeEvent.Requested requested ->
                 RestRelay.take(
                         context,
                         state,
                         requested,
-                        clock.peek().minusNanos(surroundings.ticker().nanos() - message.sentNanos()));
-            case NodeNews.StaleEpoch(var instance, var offered, var accepted) ->
+                        clock.peek().minusNanos(dependencies.ticker().nanos() - message.sentNanos()));
+            case NodeEvent.StaleEpoch(var instance, var offered, var accepted) ->
                 context.getLog()
                         .warn(
                                 "{}: the agent rejected stale epoch {}; it has accepted epoch {}",
                                 instance,
                                 offered,
                                 accepted);
-            case NodeNews.Upgrade(var from, var step) -> {
+            case NodeEvent.Upgrade(var from, var step) -> {
                 supervisors.upgrades().forward(state, from, step);
                 var events = UpgradeOrders.event(state, from, step, clock.instant()).stream()
                         .toList();
@@ -228,27 +228,27 @@ final class Reconciler {
                 }
             }
             // The supervisor has logged these.
-            case NodeNews.Attached _, NodeNews.Detached _, NodeNews.Rejected _ -> {}
-            case NodeNews.Reported _, NodeNews.Progress _ -> {}
+            case NodeEvent.Attached _, NodeEvent.Detached _, NodeEvent.Rejected _ -> {}
+            case NodeEvent.Reported _, NodeEvent.Progress _ -> {}
         }
         return List.of();
     }
 
     void onKey(ClusterState state, LeaderKey key) {
         seen = seen.keySeen(key, clock.instant());
-        surroundings
+        dependencies
                 .connector()
                 .prefer(name, key instanceof LeaderKey.Absent && state.leader().isPresent());
     }
 
     /** The supervisor's orders are lost with it. The next tick starts another supervisor and sends them again. */
     void onSupervisorEnded(ClusterState state, InstanceId instance, ActorRef<NodeCommand> supervisor) {
-        if (supervisors.lost(instance, supervisor)) {
+        if (supervisors.onTerminated(instance, supervisor)) {
             context.getLog().error("{}: node supervisor terminated unexpectedly; restarting it", instance);
             tick(TICK);
             var why = "the node supervisor terminated unexpectedly";
             var now = clock.instant();
-            seen = Sightings.add(state, seen, new NodeNews.Detached(instance, Reach.AGENT_UNREACHABLE, why), now);
+            seen = NodeObservations.add(state, seen, new NodeEvent.Detached(instance, Reach.AGENT_UNREACHABLE, why), now);
         }
     }
 
@@ -267,7 +267,7 @@ final class Reconciler {
      */
     List<ClusterEvent> scheduledEvents(ClusterState state, boolean hasUnread) {
         var now = clock.instant();
-        if (hasUnread || !ClusterCondition.isCalm(state) || !mayReact(state)) {
+        if (hasUnread || !ClusterCondition.hasStablePrimary(state) || !mayReact(state)) {
             return List.of();
         }
         var due = calendar.advance(decisionContext(state, now));
@@ -279,14 +279,14 @@ final class Reconciler {
     boolean isCatchingUp() {
         var catchingUp = stall.isCatchingUp(clock.instant());
         if (stall.takeStall()) {
-            supervisors.withdrawLead();
+            supervisors.withdrawPrimaryAssignment();
         }
         return catchingUp;
     }
 
     /** Takes the first step that is due: import the agents' decisions, correct the clock, decide, or carry out. */
     JournalWrite react(ClusterState state) {
-        seen = stall.sinceLastAbsence(seen);
+        seen = stall.sinceLastLongStall(seen);
         var imported = deciderKey(state)
                 .map(key -> key.advance(state, sequence.getAsLong(), seen, clock.instant()))
                 .orElse(List.of());
@@ -307,7 +307,7 @@ final class Reconciler {
             });
         }
         var reaction =
-                drivers.react(decision).orElseGet(() -> ClusterReactions.react(state, seen, now, surroundings.ids()));
+                drivers.react(decision).orElseGet(() -> ClusterReactions.react(state, seen, now, dependencies.ids()));
         // A need may be a fence, so needs wait until the events are in the journal and the actor reacts again.
         return reaction.events().isEmpty() ? carryOut(state, reaction, now) : JournalWrite.of(reaction.events());
     }
@@ -316,9 +316,9 @@ final class Reconciler {
     private JournalWrite carryOut(ClusterState state, Reaction reaction, Instant now) {
         reaction.needs().forEach(need -> fulfil(state, need));
         direct(state);
-        var healthy = ClusterCondition.isAllWell(state, seen);
+        var healthy = ClusterCondition.isAllHealthy(state, seen);
         if (!healthy) {
-            Deposed.toBeFenced(state, seen).forEach(id -> supervisors.fenceDeposed(id, clock.instant()));
+            UnfencedPrimaries.toBeFenced(state, seen).forEach(id -> supervisors.fenceFormerPrimary(id, clock.instant()));
         }
         if (healthy && reaction.needs().isEmpty() && beginsToIdle(state, now)) {
             timers.cancel(ClusterActor.Tick.TICK);
@@ -374,7 +374,7 @@ final class Reconciler {
         return supervisors.isIdle(state)
                 && drivers.isIdle()
                 && Idleness.until(decision, RunningOperations.in(decision), calendar)
-                        .map(until -> new IdleWatch.Loan(
+                        .map(until -> new IdleWatch.IdleState(
                                 state, sequence.getAsLong(), until, clock, clockWatch, stall, deciderKey))
                         .filter(loan -> idle.begin(loan, seen, handled))
                         .isPresent();
@@ -386,7 +386,7 @@ final class Reconciler {
             return JournalWrite.NONE;
         }
         // The endpoints for the agents have changed.
-        supervisors.remindOfDeclaration();
+        supervisors.resendConfiguration();
         return JournalWrite.of(List.of(event.get()));
     }
 
@@ -402,9 +402,9 @@ final class Reconciler {
             deciderKey.ifPresent(DeciderKey::forget);
             deciderKey = Optional.empty();
         } else if (deciderKey.isEmpty()) {
-            deciderKey = surroundings
+            deciderKey = dependencies
                     .deciderKeys()
-                    .map(etcd -> new DeciderKey(etcd, state, surroundings.ticker(), inActorUnlessIdle(idle, mailbox)));
+                    .map(etcd -> new DeciderKey(etcd, state, dependencies.ticker(), inActorUnlessIdle(idle, mailbox)));
         }
         return deciderKey;
     }
@@ -425,7 +425,7 @@ final class Reconciler {
 
     /** The clock of another orchestrator or of an agent may have been ahead of this one. */
     private void advanceClockPast(ClusterState state) {
-        clock.isAfter(RecordedTimes.latest(state));
+        clock.advanceTo(RecordedTimes.latest(state));
         clockWatch = new ClockWatch(state);
     }
 
@@ -434,9 +434,9 @@ final class Reconciler {
         clock.jump(by);
         seen = RecordedTimes.shifted(Observations.class, seen, by);
         calendar = calendar.afterCorrection(by);
-        stall = new OwnStall();
+        stall = new StallDetector();
         refreshedAt = Instant.MIN;
-        drivers = new Drivers(surroundings, others, mailbox::run);
+        drivers = new OperationDrivers(dependencies, others, mailbox::run);
     }
 
     /** Replaces the ticks that an idle cluster lacks. Otherwise a new schedule would be due for the idle time. */
@@ -453,6 +453,6 @@ final class Reconciler {
     }
 
     private DecisionContext decisionContext(ClusterState state, Instant now) {
-        return new DecisionContext(state, seen, now, surroundings.ids());
+        return new DecisionContext(state, seen, now, dependencies.ids());
     }
 }

@@ -3,7 +3,7 @@ package io.matriarch.cluster;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.node.NodeNews;
+import io.matriarch.node.NodeEvent;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
@@ -29,7 +29,7 @@ final class RestRelay {
     static void take(
             ActorContext<ClusterActor.Message> context,
             ClusterState state,
-            NodeNews.Requested news,
+            NodeEvent.Requested news,
             Instant receivedAt) {
         switch (RestRequests.of(state, news.instance(), news.message().request())) {
             case RestRequests.Step.Reply(var reply) -> reply(news, reply);
@@ -46,7 +46,7 @@ final class RestRelay {
         }
     }
 
-    private static void answered(ClusterState state, NodeNews.Requested news, CommandAnswer answer) {
+    private static void answered(ClusterState state, NodeEvent.Requested news, CommandAnswer answer) {
         if (answer instanceof CommandAnswer.Accepted accepted
                 && accepted.events().stream().anyMatch(recorded -> recorded.event() instanceof InstanceReloadOrdered)) {
             news.toAgent().accept(new ToAgent.Reload());
@@ -54,12 +54,12 @@ final class RestRelay {
         reply(news, RestRequests.reply(state, answer));
     }
 
-    private static void reply(NodeNews.Requested news, RestReply reply) {
+    private static void reply(NodeEvent.Requested news, RestReply reply) {
         news.toAgent().accept(new ToAgent.Replied(news.message().number(), reply));
     }
 
     /** No token has a colon in its name. */
-    private static Attribution caller(ClusterState state, NodeNews.Requested news) {
+    private static Attribution caller(ClusterState state, NodeEvent.Requested news) {
         if (news.message().request() instanceof RestRequest.Overwritten) {
             return new Attribution(
                     "etcd:unknown", Optional.empty(), Optional.of("found by the agent of " + news.instance()));

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import io.matriarch.config.ConfigReading.Invalid;
 import io.matriarch.config.ConfigReading.Loaded;
-import io.matriarch.text.NearMiss;
+import io.matriarch.text.SpellingSuggestion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ public final class ConfigLoader {
                         ROOT + "." + key,
                         line(value.origin().lineNumber()),
                         "",
-                        "unknown setting" + NearMiss.question(key, known)));
+                        "unknown setting" + SpellingSuggestion.question(key, known)));
             }
         });
     }

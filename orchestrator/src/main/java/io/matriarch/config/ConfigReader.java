@@ -75,8 +75,8 @@ final class ConfigReader {
                                 text -> SettingReader.matching(text, "/[\\x21-\\x7E]{0,255}"))),
                 tls(),
                 new WebhookReader(settings).read());
-        refuseAnOpenApi(config);
-        refuseAJournalThatOthersCannotShare(config);
+        requireTokenUnlessLoopback(config);
+        requireSharedJournal(config);
         return config;
     }
 
@@ -154,8 +154,8 @@ final class ConfigReader {
         var key = settings.optional("etcd.key-file", KEY_RULE, this::privateKey);
         var user = settings.optional("etcd.user", "a name", text -> SettingReader.matching(text, ".{1,256}"));
         var password = settings.secret("etcd.password", "text", "(?s).{1,1024}");
-        refuseHalf("etcd.certificate-file", "etcd.key-file");
-        refuseHalf("etcd.user", "etcd.password");
+        requireBothOrNeither("etcd.certificate-file", "etcd.key-file");
+        requireBothOrNeither("etcd.user", "etcd.password");
         if ((authorities.isPresent() || certificate.isPresent())
                 && endpoints.stream().anyMatch(url -> url.startsWith("http:"))) {
             settings.refuse("etcd.endpoints", "all endpoints must be https:// when ca-file or certificate-file is set");
@@ -170,7 +170,7 @@ final class ConfigReader {
     private TlsSettings tls() {
         var certificate = settings.optional("tls.ca-certificate-file", CERTIFICATES_RULE, this::certificates);
         var key = settings.optional("tls.ca-key-file", KEY_RULE, this::privateKey);
-        refuseHalf("tls.ca-certificate-file", "tls.ca-key-file");
+        requireBothOrNeither("tls.ca-certificate-file", "tls.ca-key-file");
         return new TlsSettings(
                 certificate.flatMap(own -> key.map(secret -> new TlsSettings.OwnCa(own, secret))),
                 settings.optional("tls.trusted-file", CERTIFICATES_RULE, this::certificates),
@@ -210,7 +210,7 @@ final class ConfigReader {
     }
 
     /** Reports an error if only one of two keys that require each other is set. */
-    private void refuseHalf(String one, String other) {
+    private void requireBothOrNeither(String one, String other) {
         if (settings.isGiven(one) != settings.isGiven(other)) {
             var alone = settings.isGiven(one);
             settings.refuse(alone ? one : other, "requires %s".formatted(alone ? other : one));
@@ -288,7 +288,7 @@ final class ConfigReader {
         return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 
-    private void refuseAnOpenApi(MatriarchConfig config) {
+    private void requireTokenUnlessLoopback(MatriarchConfig config) {
         if (!config.http().listen().isLoopback() && !config.http().requiresToken()) {
             settings.refuse(
                     "http.listen",
@@ -296,7 +296,7 @@ final class ConfigReader {
         }
     }
 
-    private void refuseAJournalThatOthersCannotShare(MatriarchConfig config) {
+    private void requireSharedJournal(MatriarchConfig config) {
         var others = config.cluster().seeds().stream()
                 .anyMatch(seed -> !seed.equals(config.cluster().listen()));
         if (others && config.journal().url().startsWith("jdbc:h2:")) {

@@ -59,8 +59,8 @@ final class SettingReader {
     }
 
     /** A password or token, which errors never show. */
-    Optional<Secret> secret(String key, String rule, String shape) {
-        return optional(key, rule, text -> new Secret(matching(text, shape)));
+    Optional<Secret> secret(String key, String rule, String regex) {
+        return optional(key, rule, text -> new Secret(matching(text, regex)));
     }
 
     /** A list; empty when there is none. */
@@ -89,8 +89,8 @@ final class SettingReader {
         }
     }
 
-    void refuse(String key, int line, String shown, String rule) {
-        errors.add(new ConfigError(file, ConfigLoader.ROOT + "." + key, ConfigLoader.line(line), shown, rule));
+    void refuse(String key, int line, String masked, String rule) {
+        errors.add(new ConfigError(file, ConfigLoader.ROOT + "." + key, ConfigLoader.line(line), masked, rule));
     }
 
     void refuse(String key, String rule) {
@@ -99,11 +99,11 @@ final class SettingReader {
                 file,
                 ConfigLoader.ROOT + "." + key,
                 value == null ? 0 : ConfigLoader.line(value.origin().lineNumber()),
-                value == null ? "" : shown(key, String.valueOf(value.unwrapped())),
+                value == null ? "" : masked(key, String.valueOf(value.unwrapped())),
                 rule));
     }
 
-    private static String shown(String key, String value) {
+    private static String masked(String key, String value) {
         if (key.endsWith("token") || key.endsWith("password") || key.endsWith("passphrase")) {
             return "***";
         }
@@ -115,8 +115,8 @@ final class SettingReader {
      *
      * @throws IllegalArgumentException otherwise; the message does not quote the text
      */
-    static String matching(String text, String shape) {
-        if (!text.matches(shape)) {
+    static String matching(String text, String regex) {
+        if (!text.matches(regex)) {
             throw new IllegalArgumentException("not of the right shape");
         }
         return text;

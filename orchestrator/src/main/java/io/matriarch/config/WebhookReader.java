@@ -6,7 +6,7 @@ import io.matriarch.explain.EventTypes;
 import io.matriarch.protocol.Require;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.text.NearMiss;
+import io.matriarch.text.SpellingSuggestion;
 import io.matriarch.webhook.SigningKey;
 import io.matriarch.webhook.Webhook;
 import java.net.URI;
@@ -55,7 +55,7 @@ final class WebhookReader {
             new TreeSet<>(entry.root().keySet())
                     .stream()
                             .filter(field -> !FIELDS.contains(field))
-                            .forEach(field -> refuse(field, "", "unknown setting" + NearMiss.question(field, FIELDS)));
+                            .forEach(field -> refuse(field, "", "unknown setting" + SpellingSuggestion.question(field, FIELDS)));
             var name = text(
                     "name", "1 to 63 letters, digits, _ and -", text -> SettingReader.matching(text, "[\\w-]{1,63}"));
             name.filter(known -> !names.add(known))

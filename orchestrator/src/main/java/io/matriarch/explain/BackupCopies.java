@@ -60,7 +60,7 @@ public record BackupCopies(int hosts, List<Copy> mirrors) {
     public static Optional<BackupCopies> of(ClusterView view, Instant now) {
         var state = view.state();
         var declared = state.settings()
-                .around()
+                .sidecars()
                 .backups()
                 .filter(_ -> !state.isStandby() && state.leader().isPresent());
         var states = view.archives().values().stream()
@@ -81,7 +81,7 @@ public record BackupCopies(int hosts, List<Copy> mirrors) {
         var mirrors = state.instances().values().stream()
                 .filter(member -> isMirrored
                         && !state.isLedBy(member.id())
-                        && member.spec().role().mayLead())
+                        && member.spec().role().mayBePromoted())
                 .map(member -> copy(
                         member.id(),
                         Optional.ofNullable(archives.get(member.id())).flatMap(ArchiveReport::mirror),

@@ -29,7 +29,7 @@ final class BackupRisk {
     static List<Risk.Finding> of(ClusterView view, Instant now) {
         var state = view.state();
         var leader = state.leader().orElseThrow();
-        var declared = state.settings().around().backups();
+        var declared = state.settings().sidecars().backups();
         var own = view.archives().get(leader.instance());
         if (declared.isEmpty() || state.isStandby() || own == null) {
             return List.of();

@@ -4,7 +4,7 @@ import io.matriarch.cluster.LiveInputs;
 import io.matriarch.failover.Observations;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -21,7 +21,7 @@ record CommitRisk(ClusterState state, LiveInputs live, Observations seen) {
         return state.leader()
                 .flatMap(leader -> risk.seen()
                         .node(leader.instance())
-                        .word()
+                        .currentReport()
                         .filter(report -> report.postgres().isWritable())
                         .flatMap(report -> risk.missingStandbys(leader).or(() -> reported(report))))
                 .map(why -> Risk.Finding.critical("commits-wait", why));
@@ -30,7 +30,7 @@ record CommitRisk(ClusterState state, LiveInputs live, Observations seen) {
     /** What the agent's heartbeat writes have found. */
     private static Optional<String> reported(AgentReport primary) {
         return primary.ailment()
-                .filter(List.of(Ailment.COMMITS_WAIT, Ailment.COMMITS_HELD, Ailment.COMMITS_HANG)::contains)
+                .filter(List.of(HealthCondition.COMMITS_WAIT, HealthCondition.COMMITS_HELD, HealthCondition.COMMITS_HANG)::contains)
                 .map(ailment -> "on %s, %s".formatted(primary.instance(), ailment.words()));
     }
 
@@ -61,9 +61,9 @@ record CommitRisk(ClusterState state, LiveInputs live, Observations seen) {
                 .anyMatch(link -> StandbyName.isOf(standby, link.applicationName())
                         && link.state().equals("streaming"));
         var isStalled = seen.node(standby)
-                .word()
+                .currentReport()
                 .flatMap(AgentReport::ailment)
-                .equals(Optional.of(Ailment.REPLAY_STANDS_STILL));
+                .equals(Optional.of(HealthCondition.REPLAY_STANDS_STILL));
         return streams && !(isStalled && waitsForReplay());
     }
 

@@ -32,7 +32,7 @@ public record DecisionReport(
         Optional<Long> sequence,
         Instant at,
         @Is(InstanceId.class) Optional<String> agent,
-        @OneOf(constantsOf = Ruling.Action.class) String action,
+        @OneOf(constantsOf = PolicyOutcome.Action.class) String action,
         @Is(InstanceId.class) Optional<String> target,
         Optional<String> code,
         String headline,
@@ -70,16 +70,16 @@ public record DecisionReport(
             Optional<Long> lagBytes,
             Optional<Double> reportAgeSeconds) {}
 
-    static DecisionReport of(Step step, Ruling ruling) {
+    static DecisionReport of(IncidentStep step, PolicyOutcome ruling) {
         return of(Optional.of(step), ruling, step.event().at(), step.inputs().map(DecisionInputs::observed));
     }
 
-    static DecisionReport of(Optional<Step> step, Ruling ruling, Instant at, Optional<Observed> observed) {
+    static DecisionReport of(Optional<IncidentStep> step, PolicyOutcome ruling, Instant at, Optional<Observed> observed) {
         return new DecisionReport(
-                step.map(Step::sequence),
+                step.map(IncidentStep::sequence),
                 at,
-                step.flatMap(Step::agent).map(InstanceId::value),
-                Figures.word(ruling.action()),
+                step.flatMap(IncidentStep::agent).map(InstanceId::value),
+                JsonValues.word(ruling.action()),
                 ruling.target().map(InstanceId::value),
                 ruling.code(),
                 ruling.headline(),
@@ -89,12 +89,12 @@ public record DecisionReport(
                         .map(verdict -> candidate(verdict, ruling, at, observed))
                         .toList(),
                 ruling.loss().map(EventSentences::words),
-                step.flatMap(Step::inputs).isPresent());
+                step.flatMap(IncidentStep::inputs).isPresent());
     }
 
     static List<Fact> facts(List<Evidence> evidence, Instant at, Optional<Observed> observed) {
         return evidence.stream()
-                .map(fact -> new Fact(fact.sentence(), Figures.seconds(since(fact.fact(), at, observed), at)))
+                .map(fact -> new Fact(fact.sentence(), JsonValues.seconds(since(fact.fact(), at, observed), at)))
                 .toList();
     }
 
@@ -124,20 +124,20 @@ public record DecisionReport(
     }
 
     private static Candidate candidate(
-            CandidateVerdict verdict, Ruling ruling, Instant at, Optional<Observed> observed) {
+            CandidateVerdict verdict, PolicyOutcome ruling, Instant at, Optional<Observed> observed) {
         return new Candidate(
                 verdict.instance().value(),
-                Figures.word(verdict.verdict()),
+                JsonValues.word(verdict.verdict()),
                 reason(verdict, ruling),
                 verdict.received().map(Lsn::toString),
                 verdict.timeline().map(Timeline::value),
                 verdict.lagBytes(),
-                observed.flatMap(seen -> reportedAt(verdict.instance(), seen)).map(then -> Figures.seconds(then, at)));
+                observed.flatMap(seen -> reportedAt(verdict.instance(), seen)).map(then -> JsonValues.seconds(then, at)));
     }
 
     /** The policy's verdicts say why an instance is eligible, not why another was preferred. */
-    private static String reason(CandidateVerdict verdict, Ruling ruling) {
-        if (ruling.action() == Ruling.Action.RESTART) {
+    private static String reason(CandidateVerdict verdict, PolicyOutcome ruling) {
+        if (ruling.action() == PolicyOutcome.Action.RESTART) {
             return verdict.lagBytes()
                     .filter(lag -> lag > 0 && verdict.reason().startsWith("replication lag"))
                     .map(lag -> "lacks the last %s of the primary's WAL, which a restart keeps"

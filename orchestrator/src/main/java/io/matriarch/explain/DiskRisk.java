@@ -1,6 +1,6 @@
 package io.matriarch.explain;
 
-import io.matriarch.disk.internal.DiskWords;
+import io.matriarch.disk.internal.DiskMessages;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import java.util.ArrayList;
@@ -16,9 +16,9 @@ final class DiskRisk {
         var findings = new ArrayList<Risk.Finding>();
         disks.forEach((id, report) -> report.volumes().forEach(volume -> {
             if (report.refusesWrites() && volume.resumeAtBytes().isPresent()) {
-                findings.add(Risk.Finding.critical("writes-refused", id + ": " + DiskWords.refusal(volume)));
+                findings.add(Risk.Finding.critical("writes-refused", id + ": " + DiskMessages.refusal(volume)));
             } else if (volume.cause().isPresent()) {
-                findings.add(Risk.Finding.warning("disk-filling", id + ": " + DiskWords.of(volume)));
+                findings.add(Risk.Finding.warning("disk-filling", id + ": " + DiskMessages.of(volume)));
             }
         }));
         return findings;

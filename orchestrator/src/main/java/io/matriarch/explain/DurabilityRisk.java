@@ -21,7 +21,7 @@ record DurabilityRisk(Optional<DurabilityReport> report) {
         return new DurabilityRisk(
                 state.instances().size() == 1 || state.isStandby()
                         ? Optional.of(DurabilityReport.NONE)
-                        : primary.word()
+                        : primary.currentReport()
                                 .flatMap(
                                         _ -> primary.storage().integrityOrNone().durability()));
     }

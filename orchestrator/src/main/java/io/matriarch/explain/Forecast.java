@@ -59,12 +59,12 @@ final class Forecast {
     }
 
     /** The last decision after the primary's host has vanished. */
-    Ruling afterHostLoss() {
+    PolicyOutcome afterHostLoss() {
         return afterLossWith(List.of());
     }
 
     /** The last decision after the hosts of {@code standbys} have vanished together with the primary's. */
-    Ruling afterLossWith(List<InstanceId> standbys) {
+    PolicyOutcome afterLossWith(List<InstanceId> standbys) {
         var then = live.at().plus(untilFenced());
         var after = without(without(seen, List.of(leader.instance())), standbys);
         if (!state.isQuorum() && after.key() instanceof LeaderKey.Held held) {
@@ -75,18 +75,18 @@ final class Forecast {
         }
         after = without(standbysReport(after, then, Optional.empty()), standbys);
         var ruling = PolicyRun.automatic(state, after, then);
-        return ruling.action() == Ruling.Action.DETACH
+        return ruling.action() == PolicyOutcome.Action.DETACH
                 ? afterDetaching(
                         AgentReactions.react(state, after, then, PolicyRun.IDS).events(), then, standbys)
                 : ruling;
     }
 
     /** The decision once every reachable standby has detached, as {@code events} order them to. */
-    Ruling afterDetaching(List<ClusterEvent> events, Instant then) {
+    PolicyOutcome afterDetaching(List<ClusterEvent> events, Instant then) {
         return afterDetaching(events, then, List.of());
     }
 
-    private Ruling afterDetaching(List<ClusterEvent> events, Instant then, List<InstanceId> lost) {
+    private PolicyOutcome afterDetaching(List<ClusterEvent> events, Instant then, List<InstanceId> lost) {
         var detaching = events.stream().reduce(state, ClusterState::evolve, (_, last) -> last);
         var detached = without(standbysReport(seen, then, Optional.of(detaching.epoch())), lost);
         return PolicyRun.automatic(detaching, detached, then);
@@ -107,7 +107,7 @@ final class Forecast {
             if (!id.equals(leader.instance())) {
                 after = after.with(
                         id,
-                        node -> node.word()
+                        node -> node.currentReport()
                                 .filter(_ -> node.reportedAfter(live.at().minus(timings.tolerance())))
                                 .map(report -> node.reported(cutOff(report, detachedFor), then))
                                 .orElseGet(() -> node.detached(live.at(), false, "it does not report")));

@@ -35,7 +35,7 @@ final class IncidentDetails {
         var incident = IncidentSummary.of(events, now);
         var decisions = events.steps().stream()
                 .filter(step -> !SiteIncident.isDemotion(step.event(), events))
-                .flatMap(step -> Ruling.of(step.event()).map(ruling -> DecisionReport.of(step, ruling)).stream())
+                .flatMap(step -> PolicyOutcome.of(step.event()).map(ruling -> DecisionReport.of(step, ruling)).stream())
                 .toList();
         var notes = new ArrayList<>(firstNotes);
         notes.addAll(notes(events, incident));

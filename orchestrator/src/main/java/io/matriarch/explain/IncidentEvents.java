@@ -98,7 +98,7 @@ final class IncidentEvents {
                         case InstanceHealthChanged e
                         when before.isLedBy(e.instance())
                                 && e.ailment()
-                                        .filter(AgentReport.Ailment.COMMITS_WAIT::isRecordedAs)
+                                        .filter(AgentReport.HealthCondition.COMMITS_WAIT::isRecordedAs)
                                         .isPresent() -> COMMIT_WAIT;
                         case DiskStageReached e
                         when before.isLedBy(e.instance()) && e.step().stage() == DiskStep.Stage.WRITES_REFUSED ->
@@ -116,13 +116,13 @@ final class IncidentEvents {
 
     private Kind kind;
     private final ClusterState before;
-    private final List<Step> steps = new ArrayList<>();
+    private final List<IncidentStep> steps = new ArrayList<>();
     private final SortedMap<InstanceId, QuarantinedWal> quarantine = new TreeMap<>();
     private final SortedMap<InstanceId, Rebuild> rebuilds = new TreeMap<>();
     private Optional<Lsn> reliedOn = Optional.empty();
     private Timeline timeline;
     private Timeline written;
-    private Optional<Step> rejoin = Optional.empty();
+    private Optional<IncidentStep> rejoin = Optional.empty();
     private InstanceId primary;
     private boolean open = true;
     private Optional<Instant> end = Optional.empty();
@@ -136,7 +136,7 @@ final class IncidentEvents {
         written = timeline;
     }
 
-    void add(Step step, ClusterState after) {
+    void add(IncidentStep step, ClusterState after) {
         steps.add(step);
         primary = after.leader().map(Leadership::instance).orElse(primary);
         reliedOn = after.leader().flatMap(Leadership::begins);
@@ -177,7 +177,7 @@ final class IncidentEvents {
                             && state.standbys().standbys().contains(joined.instance()))
                     || state.instance(oldPrimary())
                             .flatMap(InstanceState::ailment)
-                            .filter(AgentReport.Ailment.COMMITS_WAIT::isRecordedAs)
+                            .filter(AgentReport.HealthCondition.COMMITS_WAIT::isRecordedAs)
                             .isEmpty();
         }
         var joined = state.instances().values().stream()
@@ -217,7 +217,7 @@ final class IncidentEvents {
                 || event instanceof ClusterRegistered;
     }
 
-    void rejoined(Step step) {
+    void rejoined(IncidentStep step) {
         rejoin = rejoin.or(() -> Optional.of(step));
     }
 
@@ -272,28 +272,28 @@ final class IncidentEvents {
         return Optional.of(primary).filter(id -> !id.equals(oldPrimary()));
     }
 
-    List<Step> steps() {
+    List<IncidentStep> steps() {
         return steps;
     }
 
-    Step first() {
+    IncidentStep first() {
         return steps.getFirst();
     }
 
-    Step last() {
+    IncidentStep last() {
         return steps.getLast();
     }
 
     <E extends ClusterEvent> List<E> events(Class<E> type) {
         return steps.stream()
-                .map(Step::event)
+                .map(IncidentStep::event)
                 .filter(type::isInstance)
                 .map(type::cast)
                 .toList();
     }
 
     /** The event that records that the replaced primary streams again. */
-    Optional<Step> rejoin() {
+    Optional<IncidentStep> rejoin() {
         return rejoin;
     }
 
@@ -333,7 +333,7 @@ final class IncidentEvents {
         return steps.stream().flatMap(step -> stopsWrites(step).stream()).min(Comparator.naturalOrder());
     }
 
-    private Optional<Instant> stopsWrites(Step step) {
+    private Optional<Instant> stopsWrites(IncidentStep step) {
         return Optional.ofNullable(
                 switch (step.event()) {
                     case LeaderSuspected e -> e.lastWellAt();

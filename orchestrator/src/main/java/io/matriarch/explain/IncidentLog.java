@@ -70,7 +70,7 @@ public final class IncidentLog {
     public void add(EventLog.Entry entry) {
         var event = entry.event();
         sequence = entry.sequence();
-        var step = new Step(sequence, event, toImport > 0 ? importedFrom : Optional.empty(), entry.attribution());
+        var step = new IncidentStep(sequence, event, toImport > 0 ? importedFrom : Optional.empty(), entry.attribution());
         toImport = Math.max(0, toImport - 1);
         if (event instanceof AgentDecisionsImported imported) {
             importedFrom = Optional.of(imported.decider());
@@ -178,7 +178,7 @@ public final class IncidentLog {
     }
 
     /** An instance may stay away during later incidents. Its WAL belongs to the one that ended its timeline. */
-    private void noteRejoin(Step step, InstanceJoined joined) {
+    private void noteRejoin(IncidentStep step, InstanceJoined joined) {
         var since = managedSince.orElse(Instant.MIN);
         var replaced = incidents.reversed().stream()
                 .takeWhile(incident -> !incident.first().event().at().isBefore(since))

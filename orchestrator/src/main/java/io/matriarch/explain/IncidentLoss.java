@@ -83,7 +83,7 @@ final class IncidentLoss {
         return events.rebuilds().values().stream()
                         .allMatch(rebuild ->
                                 rebuild.wal().flatMap(DiscardedWal::commits).equals(Optional.of(0L)))
-                && events.rejoin().map(Step::event).orElse(null) instanceof InstanceJoined joined
+                && events.rejoin().map(IncidentStep::event).orElse(null) instanceof InstanceJoined joined
                 && joined.lastRebuiltIn()
                         .filter(epoch -> epoch.isBefore(promotion.epoch()))
                         .isPresent();

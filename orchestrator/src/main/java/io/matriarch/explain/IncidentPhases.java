@@ -51,8 +51,8 @@ final class IncidentPhases {
                 phases.add(new Explanation.Phase(
                         mark.name(),
                         mark.description(),
-                        Figures.seconds(start, mark.at()),
-                        Figures.seconds(mark.at(), until),
+                        JsonValues.seconds(start, mark.at()),
+                        JsonValues.seconds(mark.at(), until),
                         events.outageStart()
                                 .filter(from -> !mark.at().isBefore(from))
                                 .isPresent()));
@@ -91,7 +91,7 @@ final class IncidentPhases {
                 : mark;
     }
 
-    private static Optional<Mark> begunBy(Step step, IncidentEvents events) {
+    private static Optional<Mark> begunBy(IncidentStep step, IncidentEvents events) {
         var at = step.event().at();
         return Optional.ofNullable(
                 switch (step.event()) {
@@ -110,7 +110,7 @@ final class IncidentPhases {
                     case RevocationStarted _ ->
                         new Mark(at, DETACH, "until enough synchronous standbys had detached from the old primary");
                     case SiteSwitchAdvanced e ->
-                        new Mark(at, Figures.word(e.step().phase()), e.summary());
+                        new Mark(at, JsonValues.word(e.step().phase()), e.summary());
                     case SiteRoleChanged e
                     when SiteIncident.stopsWrites(e) -> new Mark(at, "fence", "until the primary was a standby leader");
                     case FailoverStarted e when SiteIncident.isDemotion(e, events) -> null;
@@ -120,7 +120,7 @@ final class IncidentPhases {
                     case FailoverStarted e ->
                         new Mark(at, PROMOTE, "until %s held the leader key and was primary".formatted(e.to()));
                     case MajorUpgradeAdvanced e
-                    when e.phase().isOffline() -> new Mark(at, Figures.word(e.phase()), e.summary());
+                    when e.phase().isOffline() -> new Mark(at, JsonValues.word(e.phase()), e.summary());
                     case MajorUpgradeAdvanced e
                     when e.primary().isPresent() -> new Mark(at, "first-write", "until a synchronous standby streamed");
                     case InstanceHealthChanged _

@@ -35,7 +35,7 @@ final class IncidentSummary {
         return new Incident(
                 events.first().sequence(),
                 events.last().sequence(),
-                Figures.word(events.kind()),
+                JsonValues.word(events.kind()),
                 outcome,
                 sentence(events, outcome),
                 events.startedAt(),
@@ -164,8 +164,8 @@ final class IncidentSummary {
                 start.map(from -> Duration.between(from, events.endOr(now))).orElse(Duration.ZERO);
         return new Incident.Outage(
                 start,
-                Figures.seconds(length),
-                events.steps().stream().map(Step::event).anyMatch(IncidentSummary::showsAnOutage)
+                JsonValues.seconds(length),
+                events.steps().stream().map(IncidentStep::event).anyMatch(IncidentSummary::showsAnOutage)
                         || start.isEmpty()
                         || events.kind().isWait(),
                 length.compareTo(events.before().settings().rto()) <= 0);

@@ -6,7 +6,7 @@ import io.matriarch.failover.Observations;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.internal.IntegrityState;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import java.util.Optional;
 record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
 
     /** A gap that a backup has closed stays a finding for long enough to be noticed. */
-    private static final Duration GAP_IS_NEWS = Duration.ofHours(1);
+    private static final Duration GAP_IS_RECENT = Duration.ofHours(1);
 
     /** The agent looks every 30 s, and longer if a repository is slow. */
     private static final Duration OBSERVATION = Duration.ofMinutes(2);
@@ -26,7 +26,7 @@ record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
     List<Risk.Finding> findings() {
         var findings = new ArrayList<Risk.Finding>();
         state.instances()
-                .forEach((id, member) -> new Standing(state, member)
+                .forEach((id, member) -> new HostEligibility(state, member)
                         .finding()
                         .ifPresent(what -> findings.add(Risk.Finding.warning(
                                 "member-differs", "%s %s; see docs/patching.md".formatted(id, what)))));
@@ -41,7 +41,7 @@ record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
                                                 damage.what(),
                                                 state.name(),
                                                 state.isLedBy(id) ? " after a switchover" : "")))));
-        state.settings().around().backups().filter(_ -> !state.isStandby()).ifPresent(backups -> {
+        state.settings().sidecars().backups().filter(_ -> !state.isStandby()).ifPresent(backups -> {
             var leader = state.leader().orElseThrow();
             seen.node(leader.instance())
                     .storage()
@@ -56,7 +56,7 @@ record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
     private List<Risk.Finding> ofArchive(ArchiveHealth health, Duration timeout, Instant promotedAt) {
         var findings = new ArrayList<Risk.Finding>();
         health.gaps().stream()
-                .filter(gap -> gap.open() || isNews(gap))
+                .filter(gap -> gap.open() || isRecent(gap))
                 .forEach(gap -> findings.add(Risk.Finding.warning("archive-gap", gap.sentence())));
         health.damageSentence().ifPresent(sentence -> findings.add(Risk.Finding.warning("backup-damaged", sentence)));
         health.archivedAt()
@@ -69,11 +69,11 @@ record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
         return findings;
     }
 
-    private boolean isNews(ArchiveHealth.Gap gap) {
+    private boolean isRecent(ArchiveHealth.Gap gap) {
         return state.instances().values().stream()
                 .flatMap(instance -> instance.integrityOrNone().gaps().stream())
                 .anyMatch(found -> found.what().equals(gap.key())
-                        && now.isBefore(found.at().plus(GAP_IS_NEWS)));
+                        && now.isBefore(found.at().plus(GAP_IS_RECENT)));
     }
 
     /** The last scheduled drill may still be running, so the one before it counts. */
@@ -104,10 +104,10 @@ record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
                         .restored()
                         .map(copy -> new Risk.Proof(
                                 drill.at(),
-                                Figures.seconds(Duration.between(drill.at(), now)),
+                                JsonValues.seconds(Duration.between(drill.at(), now)),
                                 copy.backup(),
                                 copy.bytes(),
                                 copy.walBytes(),
-                                Figures.seconds(copy.total()))));
+                                JsonValues.seconds(copy.total()))));
     }
 }

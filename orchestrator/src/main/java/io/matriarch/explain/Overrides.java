@@ -147,7 +147,7 @@ public record Overrides(
             }
             if (wasQuorum
                     && !isStandby
-                    && tag.on(spec.get()).mayAcknowledge() != spec.get().mayAcknowledge()) {
+                    && tag.on(spec.get()).mayBeSynchronous() != spec.get().mayBeSynchronous()) {
                 return Optional.of("with nosync changed, other standbys would have acknowledged the commits");
             }
         }

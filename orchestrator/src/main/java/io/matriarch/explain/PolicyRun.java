@@ -7,7 +7,7 @@ import io.matriarch.failover.Assessment;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
-import io.matriarch.failover.PledgedStandbys;
+import io.matriarch.failover.DetachedStandbys;
 import io.matriarch.failover.RecordedInputs;
 import io.matriarch.failover.RecordedObservations;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -29,7 +29,7 @@ public final class PolicyRun {
     private PolicyRun() {}
 
     /** The decision on {@code inputs} at {@code now}. On unchanged inputs it equals the one that recorded them. */
-    public static Ruling on(DecisionInputs inputs, Instant now) {
+    public static PolicyOutcome on(DecisionInputs inputs, Instant now) {
         var state = RecordedInputs.state(inputs);
         var seen = RecordedObservations.restore(inputs.observed());
         return inputs.request()
@@ -44,48 +44,48 @@ public final class PolicyRun {
     }
 
     /** The answer to {@code switchover} or {@code failover}. */
-    static Ruling of(Decision decision) {
+    static PolicyOutcome of(Decision decision) {
         return switch (decision) {
             case Decision.Accepted accepted ->
-                Ruling.of(accepted.events().getLast()).orElseThrow();
+                PolicyOutcome.of(accepted.events().getLast()).orElseThrow();
             case Decision.Refused(var refusal) ->
-                Ruling.blocked(Ruling.Action.REFUSE, refusal.code(), refusal.sentence(), List.of(), List.of());
+                PolicyOutcome.blocked(PolicyOutcome.Action.REFUSE, refusal.code(), refusal.sentence(), List.of(), List.of());
         };
     }
 
-    static Ruling automatic(ClusterState state, Observations seen, Instant now) {
+    static PolicyOutcome automatic(ClusterState state, Observations seen, Instant now) {
         if (state.change().orElse(null) instanceof LeadershipChange.Revocation detaching) {
             return afterDetaching(state, detaching, seen, now);
         }
         return switch (FailoverPolicy.assess(state, seen, now)) {
             case Assessment.Nothing _ ->
-                Ruling.plain(Ruling.Action.NONE, "the primary does not count as failed", List.of(), List.of());
-            case Assessment.Wait a -> Ruling.blocked(Ruling.Action.WAIT, a.code(), a.reason(), a.evidence(), List.of());
+                PolicyOutcome.plain(PolicyOutcome.Action.NONE, "the primary does not count as failed", List.of(), List.of());
+            case Assessment.Wait a -> PolicyOutcome.blocked(PolicyOutcome.Action.WAIT, a.code(), a.reason(), a.evidence(), List.of());
             case Assessment.Refuse a ->
-                Ruling.blocked(Ruling.Action.REFUSE, a.code(), a.reason(), a.evidence(), a.candidates());
+                PolicyOutcome.blocked(PolicyOutcome.Action.REFUSE, a.code(), a.reason(), a.evidence(), a.candidates());
             case Assessment.RestartLeader a ->
-                Ruling.plain(Ruling.Action.RESTART, a.reason(), a.evidence(), a.candidates());
-            case Assessment.Revoke a -> Ruling.plain(Ruling.Action.DETACH, a.reason(), a.evidence(), List.of());
+                PolicyOutcome.plain(PolicyOutcome.Action.RESTART, a.reason(), a.evidence(), a.candidates());
+            case Assessment.Detach a -> PolicyOutcome.plain(PolicyOutcome.Action.DETACH, a.reason(), a.evidence(), List.of());
             case Assessment.Promote a ->
-                Ruling.of(new FailoverDecision(state, seen, now).automatic(IDS.next(), a))
+                PolicyOutcome.of(new FailoverDecision(state, seen, now).automatic(IDS.next(), a))
                         .orElseThrow();
         };
     }
 
-    private static Ruling afterDetaching(
+    private static PolicyOutcome afterDetaching(
             ClusterState state, LeadershipChange.Revocation change, Observations seen, Instant now) {
         var events = AgentReactions.react(state, seen, now, IDS).events();
         for (var event : events) {
             if (event instanceof FailoverStarted) {
-                return Ruling.of(event).orElseThrow();
+                return PolicyOutcome.of(event).orElseThrow();
             }
             if (event instanceof RevocationAbandoned aborted) {
-                return Ruling.blocked(Ruling.Action.REFUSE, "too-few-pledges", aborted.reason(), List.of(), List.of());
+                return PolicyOutcome.blocked(PolicyOutcome.Action.REFUSE, "too-few-pledges", aborted.reason(), List.of(), List.of());
             }
         }
-        var detached = new PledgedStandbys(state, change.from(), seen, change.epoch());
-        return Ruling.blocked(
-                Ruling.Action.WAIT,
+        var detached = new DetachedStandbys(state, change.from(), seen, change.epoch());
+        return PolicyOutcome.blocked(
+                PolicyOutcome.Action.WAIT,
                 "no-candidate",
                 detached.awaitsOthers(change, now)
                         ? "with zone settings, the choice waits briefly for every reachable standby to detach"

@@ -67,21 +67,21 @@ public record Preview(
                 PlanBody.all(plan.stream()));
     }
 
-    private static Ruling ruling(ClusterState state, LiveInputs live, Decision decision) {
+    private static PolicyOutcome ruling(ClusterState state, LiveInputs live, Decision decision) {
         if (state.leader().isEmpty() && decision instanceof Decision.Accepted accepted) {
             return withoutLeader(state.evolve(accepted.events().getLast()));
         }
         var ruling = PolicyRun.of(decision);
-        if (ruling.action() == Ruling.Action.DETACH && decision instanceof Decision.Accepted accepted) {
+        if (ruling.action() == PolicyOutcome.Action.DETACH && decision instanceof Decision.Accepted accepted) {
             return new Forecast(state, live).afterDetaching(accepted.events(), live.at());
         }
         return ruling;
     }
 
     /** The operator's decision to continue without the members for which an {@code apply} waits. */
-    private static Ruling withoutLeader(ClusterState next) {
-        return new Ruling(
-                Ruling.Action.PROMOTE,
+    private static PolicyOutcome withoutLeader(ClusterState next) {
+        return new PolicyOutcome(
+                PolicyOutcome.Action.PROMOTE,
                 next.leader().map(Leadership::instance).or(() -> next.change().map(LeadershipChange::subject)),
                 Optional.empty(),
                 "an operator goes on without the members that have not reported",

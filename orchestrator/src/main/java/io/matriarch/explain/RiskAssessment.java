@@ -24,7 +24,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.host.HostWork;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.sync.DeadlineWaiver;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.internal.sync.SynchronousReads;
@@ -139,7 +139,7 @@ public final class RiskAssessment {
                 Optional.of(primary.value()),
                 successor.map(InstanceId::value),
                 ties(ruling),
-                outage.map(Figures::seconds),
+                outage.map(JsonValues::seconds),
                 loss.map(PossibleLoss::knownBytes),
                 loss.flatMap(PossibleLoss::atMostBytes).filter(_ -> durability.isBounded()),
                 Optional.of(state.settings().rto().toSeconds()),
@@ -192,7 +192,7 @@ public final class RiskAssessment {
                 .filter(member -> !state.isLedBy(member.id())
                         && member.hostOrNone()
                                 .work()
-                                .filter(work -> work.phase() == HostWork.Phase.DRAINED && work.rests())
+                                .filter(work -> work.phase() == HostWork.Phase.DRAINED && work.awaitsOperator())
                                 .isPresent())
                 .forEach(member -> findings.add(Risk.Finding.warning(
                         "host-drained",
@@ -202,7 +202,7 @@ public final class RiskAssessment {
 
     private void findMissingAgent(InstanceId primary) {
         var node = forecast.seen().node(primary);
-        var isAbsent = node.word().isEmpty();
+        var isAbsent = node.currentReport().isEmpty();
         var hasEnded = node.changes().fencedSinceReport()
                 || node.postgres().filter(PostgresReport::isStopped).isPresent();
         var commitsAlone = state.instances().size() > 1
@@ -235,7 +235,7 @@ public final class RiskAssessment {
         }
     }
 
-    private void findObstacles(Ruling ruling, InstanceId primary) {
+    private void findObstacles(PolicyOutcome ruling, InstanceId primary) {
         if (state.suspicion().isPresent()) {
             findings.add(Risk.Finding.critical(
                     "primary-suspected",
@@ -268,13 +268,13 @@ public final class RiskAssessment {
                 "etcd-unreachable", "etcd is unreachable, so no standby could acquire the leader key: " + why)));
     }
 
-    private void findDrawbacks(Ruling ruling, InstanceId primary, InstanceId successor) {
+    private void findDrawbacks(PolicyOutcome ruling, InstanceId primary, InstanceId successor) {
         var node = forecast.seen().node(successor);
         node.report()
-                .filter(AgentReport::couldNotLead)
+                .filter(AgentReport::cannotBePromoted)
                 .flatMap(AgentReport::ailment)
                 .ifPresent(condition -> findings.add(
-                        condition == AgentReport.Ailment.OUT_OF_REACH_OF_ETCD
+                        condition == AgentReport.HealthCondition.OUT_OF_REACH_OF_ETCD
                                 ? Risk.Finding.critical(
                                         "successor-without-etcd",
                                         "%s would be chosen, but cannot reach etcd".formatted(successor))
@@ -317,14 +317,14 @@ public final class RiskAssessment {
                 .orElse(List.of());
     }
 
-    private boolean lacksStandbys(Ruling ruling, InstanceId primary) {
+    private boolean lacksStandbys(PolicyOutcome ruling, InstanceId primary) {
         return ruling.standbys()
                 .filter(set -> set.count(streaming(primary)) < set.acknowledgements())
                 .isPresent();
     }
 
     /** With {@code pg_sync_strict: false}, how long a new primary waits for a standby before it goes on without one. */
-    private Duration untilAlone(Ruling ruling, InstanceId primary) {
+    private Duration untilAlone(PolicyOutcome ruling, InstanceId primary) {
         return lacksStandbys(ruling, primary)
                         && !SyncPolicy.of(state.settings()).strict()
                 ? Timings.of(state.settings()).silence().multipliedBy(2)
@@ -345,7 +345,7 @@ public final class RiskAssessment {
         return Collections.max(List.of(forecast.untilFenced(), replay)).plus(PROMOTION);
     }
 
-    private List<String> ties(Ruling ruling) {
+    private List<String> ties(PolicyOutcome ruling) {
         var lag = ruling.candidates().stream()
                 .filter(verdict -> verdict.verdict() == CandidateVerdict.Verdict.CHOSEN)
                 .findFirst()
@@ -359,7 +359,7 @@ public final class RiskAssessment {
                         .flatMap(member -> member.integrityOrNone().pageDamage())
                         .isEmpty())
                 .filter(verdict ->
-                        Standing.of(state, verdict.instance()).drawback().isEmpty())
+                        HostEligibility.of(state, verdict.instance()).promotionDrawback().isEmpty())
                 .map(verdict -> verdict.instance().value())
                 .toList();
     }

@@ -71,9 +71,9 @@ public record Sla(
                 Optional.of(Duration.between(since, until).toMillis())
                         .filter(all -> all > 0)
                         .map(all -> 100.0 * (all - downMillis) / all),
-                Figures.seconds(unplanned),
-                Figures.seconds(planned),
-                Figures.seconds(unconfirmed),
+                JsonValues.seconds(unplanned),
+                JsonValues.seconds(planned),
+                JsonValues.seconds(unconfirmed),
                 incidents.stream()
                         .filter(one -> one.outage().confirmed() && !one.outage().withinRto())
                         .count(),

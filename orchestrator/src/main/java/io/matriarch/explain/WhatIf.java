@@ -45,7 +45,7 @@ public record WhatIf(
 
     static WhatIf of(IncidentEvents events, Overrides overrides) {
         var reruns = events.steps().stream()
-                .flatMap(step -> Ruling.of(step.event()).map(recorded -> rerun(step, recorded, overrides)).stream())
+                .flatMap(step -> PolicyOutcome.of(step.event()).map(recorded -> rerun(step, recorded, overrides)).stream())
                 .toList();
         if (reruns.isEmpty()) {
             return new WhatIf(
@@ -79,7 +79,7 @@ public record WhatIf(
                         .formatted(rerun.sequence(), rerun.reason().orElseThrow()));
     }
 
-    private static Rerun rerun(Step step, Ruling recorded, Overrides overrides) {
+    private static Rerun rerun(IncidentStep step, PolicyOutcome recorded, Overrides overrides) {
         var obstacle = obstacle(step, recorded, overrides);
         if (obstacle.isPresent()) {
             return new Rerun(step.sequence(), UNANSWERABLE, recorded.headline(), Optional.empty(), obstacle);
@@ -94,7 +94,7 @@ public record WhatIf(
                 Optional.empty());
     }
 
-    private static Optional<String> obstacle(Step step, Ruling recorded, Overrides overrides) {
+    private static Optional<String> obstacle(IncidentStep step, PolicyOutcome recorded, Overrides overrides) {
         if (step.inputs().isEmpty()) {
             return Optional.of(
                     step.event() instanceof FailoverStarted started
@@ -121,7 +121,7 @@ public record WhatIf(
                                 .formatted(rerun.sequence())));
         overrides.rto().filter(rto -> !rto.equals(settings.rto())).ifPresent(rto -> {
             var was = Timings.of(settings);
-            var would = Timings.of(settings.withBounds(rto, settings.rpoBytes()));
+            var would = Timings.of(settings.withRtoAndRpo(rto, settings.rpoBytes()));
             notes.add(
                     ("Each decision is repeated at its recorded time. With this pg_rto the lease would have lasted %d s instead of %d s, "
                                     + "an agent been unreachable after %s instead of %s, and a stalled primary been replaced after %d s instead of %d s.")

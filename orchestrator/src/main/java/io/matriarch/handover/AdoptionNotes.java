@@ -231,7 +231,7 @@ final class AdoptionNotes {
                             notes.add("%s cannot have the value that Patroni has on %s, so it does not carry over"
                                     .formatted(key, host.address())));
         }
-        var created = spec.settings().inside().privileges().stream()
+        var created = spec.settings().databaseSettings().privileges().stream()
                 .map(privilege -> privilege.grantee().value())
                 .filter(role -> survey.role(role).isEmpty())
                 .distinct()
@@ -257,7 +257,7 @@ final class AdoptionNotes {
 
     private void ofReplication() {
         var primary = survey.primary();
-        var role = spec.settings().inside().replicationRole().value();
+        var role = spec.settings().databaseSettings().replicationRole().value();
         notes.add(
                 survey.isStandbyCluster()
                         ? "the role %s needs pg_monitor and the functions for pg_rewind; grant them on the upstream"

@@ -70,15 +70,15 @@ final class AdoptionObstacles {
         refuseIf(
                 settings.usesTls() || settings.usesHttps(),
                 "pg_tls or patroni_ssl_enabled would replace certificates" + LATER);
-        refuseIf(settings.around().backups().isPresent(), "pgbackrest_enabled would replace archive_command" + LATER);
+        refuseIf(settings.sidecars().backups().isPresent(), "pgbackrest_enabled would replace archive_command" + LATER);
         refuseIf(
-                settings.around().virtualAddress().isPresent(),
+                settings.sidecars().virtualAddress().isPresent(),
                 "pg_vip_enabled would move an address that may be in use" + LATER);
-        refuseIf(settings.inside().origin().isPresent(), "pg_pitr is for new clusters only");
+        refuseIf(settings.databaseSettings().origin().isPresent(), "pg_pitr is for new clusters only");
         refuseIf(
-                settings.inside().upstream().isPresent() != survey.isStandbyCluster(),
+                settings.databaseSettings().upstream().isPresent() != survey.isStandbyCluster(),
                 "the primary must have pg_upstream exactly if this is a standby cluster");
-        settings.inside()
+        settings.databaseSettings()
                 .upstream()
                 .filter(_ -> survey.isStandbyCluster())
                 .ifPresent(upstream -> checkUpstream(upstream, settings));
@@ -103,7 +103,7 @@ final class AdoptionObstacles {
         refuseIf(
                 !leader.server()
                         .user()
-                        .equals(Optional.of(settings.inside().replicationRole().value())),
+                        .equals(Optional.of(settings.databaseSettings().replicationRole().value())),
                 "a standby cluster cannot create a role: it must stream as pg_replication_username, which must not be a superuser");
     }
 
@@ -112,7 +112,7 @@ final class AdoptionObstacles {
     }
 
     private void checkReplicationRole(Optional<Secret> declared) {
-        var name = spec.settings().inside().replicationRole().value();
+        var name = spec.settings().databaseSettings().replicationRole().value();
         var inUse = Optional.ofNullable(survey.passwords(name).get(SystemPasswords.REPLICATOR));
         survey.role(name).ifPresent(role -> {
             refuseIf(
@@ -135,8 +135,8 @@ final class AdoptionObstacles {
             return;
         }
         var logsIn =
-                settings.around().metrics().flatMap(MetricsSpec::postgresPort).isPresent()
-                        || !settings.askers().isEmpty();
+                settings.sidecars().metrics().flatMap(MetricsSpec::postgresPort).isPresent()
+                        || !settings.poolerAuthUsers().isEmpty();
         refuseIf(
                 role.superuser(),
                 "%s is a superuser, which Matriarch would revoke; declare it in pg_users".formatted(role.name()));
@@ -177,13 +177,13 @@ final class AdoptionObstacles {
                                 ? "; remove its tag nostream until Matriarch has the backup repository"
                                 : ""));
         refuseIf(
-                host.equals(survey.primary()) && !instance.role().mayLead(),
+                host.equals(survey.primary()) && !instance.role().mayBePromoted(),
                 "it is the primary, but its pg_role is never promoted");
         refuseIf(
                 server.standby()
                         && host.isDelayed()
                                 != instance.delay()
-                                        .or(() -> settings.inside()
+                                        .or(() -> settings.databaseSettings()
                                                 .upstream()
                                                 .flatMap(UpstreamSpec::delay)
                                                 .filter(_ -> host.equals(survey.primary()) || host.isDelayed()))
@@ -193,7 +193,7 @@ final class AdoptionObstacles {
         CHANGED_BY_RELOAD.forEach(name -> refuseIf(
                 server.commandLine().contains(name),
                 name + " is on PostgreSQL's command line, where no reload can change it"));
-        checkRoom(host);
+        checkSlotCapacity(host);
         checkReplication(host, settings);
         refuseIf(
                 server.standby()
@@ -244,7 +244,7 @@ final class AdoptionObstacles {
     }
 
     /** The new slots exist beside the old ones for a while, and a promotion takes one more. */
-    private void checkRoom(HostSurvey host) {
+    private void checkSlotCapacity(HostSurvey host) {
         var present = Stream.of(host, survey.primary())
                 .flatMap(one -> one.server().slots().stream().map(HostSurvey.Slot::name));
         var ours = survey.hosts().stream().map(other -> other.instance().slotName());

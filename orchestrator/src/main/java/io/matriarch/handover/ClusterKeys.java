@@ -6,7 +6,7 @@ import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.EtcdTransaction.Operation;
 import io.matriarch.lease.LeaderKeys;
 import io.matriarch.lease.LeaderSnapshot;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -59,14 +59,14 @@ record ClusterKeys(EtcdCaller etcd, LeaderKeys keys) {
     private EtcdTransaction.Answer transact(List<Operation> operations) {
         var done = new CompletableFuture<EtcdReply<EtcdTransaction.Answer>>();
         etcd.call(
-                new LeaseStep.Transact<EtcdReply<EtcdTransaction.Answer>>(
-                        new EtcdTransaction(List.of(), operations, List.of()), LeaseStep.Done::new),
+                new EtcdStep.Transact<EtcdReply<EtcdTransaction.Answer>>(
+                        new EtcdTransaction(List.of(), operations, List.of()), EtcdStep.Done::new),
                 TIMEOUT,
                 done::complete);
         return switch (done.join()) {
             case EtcdReply.Answer<EtcdTransaction.Answer>(var answer) -> answer;
             case EtcdReply.NoSuchLease<EtcdTransaction.Answer>(var why) -> throw unreachable(why);
-            case EtcdReply.Silence<EtcdTransaction.Answer>(var why) -> throw unreachable(why);
+            case EtcdReply.NoAnswer<EtcdTransaction.Answer>(var why) -> throw unreachable(why);
         };
     }
 

@@ -58,7 +58,7 @@ public final class HandoverSteps implements HandoverWork {
             Optional<Integer> nodeCount,
             Optional<SortedMap<String, Object>> upstream) {}
 
-    private final Hosts hosts;
+    private final ParallelHosts hosts;
     private final EtcdCaller.Source etcd;
     private final SecretStore secrets;
 
@@ -66,7 +66,7 @@ public final class HandoverSteps implements HandoverWork {
     private final Map<ClusterName, Lock> locks = new ConcurrentHashMap<>();
 
     public HandoverSteps(HandoverHosts remote, EtcdCaller.Source etcd, SecretStore secrets, Executor threads) {
-        this.hosts = new Hosts(remote, threads);
+        this.hosts = new ParallelHosts(remote, threads);
         this.etcd = etcd;
         this.secrets = secrets;
     }
@@ -111,7 +111,7 @@ public final class HandoverSteps implements HandoverWork {
 
     /** An operator may have promoted a standby by hand, so the primary starts only if every other member is seen to be a standby. */
     private void startCrashedServers(ClusterState state) {
-        var others = Hosts.of(state).stream()
+        var others = ParallelHosts.of(state).stream()
                 .filter(host -> !state.isLedBy(host.instance()))
                 .toList();
         var standbys = hosts.succeeding(others, "is-standby");
@@ -125,7 +125,7 @@ public final class HandoverSteps implements HandoverWork {
 
     private Outcome step(ClusterState state) {
         var handover = state.handover().orElseThrow();
-        var all = Hosts.of(state);
+        var all = ParallelHosts.of(state);
         switch (handover.step()) {
             case INSTALL -> install(all);
             case PAUSE_PATRONI -> hosts.run(all.getFirst(), "pause-patroni");
@@ -163,7 +163,7 @@ public final class HandoverSteps implements HandoverWork {
 
     /** Patroni may have failed over since the command was accepted; now that it is paused it cannot. */
     private Outcome verify(ClusterState state) {
-        var survey = hosts.survey(Hosts.of(state));
+        var survey = hosts.survey(ParallelHosts.of(state));
         var spec = new ClusterSpec(
                 state.name(),
                 state.settings(),
@@ -185,13 +185,13 @@ public final class HandoverSteps implements HandoverWork {
     }
 
     private void prepare(ClusterState state) {
-        var survey = hosts.survey(Hosts.of(state));
+        var survey = hosts.survey(ParallelHosts.of(state));
         if (!state.isLedBy(survey.primary().instance())) {
             throw new HandoverFailure(List.of(survey.primary().instance()
                     + " was promoted during the adoption; release the cluster and adopt it again"));
         }
         var names = survey.namesInTransition(state.standbys(), state.epoch());
-        hosts.each(Hosts.of(state), host -> {
+        hosts.each(ParallelHosts.of(state), host -> {
             var plan =
                     new TakeoverPlan(Assignments.of(state, host.instance()).orElseThrow(), names, isFromPatroni(state));
             hosts.remote().storeScript(host, "takeover.sh");
@@ -211,7 +211,7 @@ public final class HandoverSteps implements HandoverWork {
     private void undo(ClusterState state, List<NodeProfile> all) {
         var answering = hosts.succeeding(all, "undo-prepare");
         if (isFromPatroni(state)
-                && state.settings().inside().upstream().isEmpty()
+                && state.settings().databaseSettings().upstream().isEmpty()
                 && answering.size() < all.size()
                 && hosts.succeeding(answering, "is-standby").containsAll(answering)) {
             throw new HandoverFailure(
@@ -373,7 +373,7 @@ public final class HandoverSteps implements HandoverWork {
     /** All but those that a release has left out. */
     private static List<NodeProfile> members(ClusterState state) {
         var handover = state.handover().orElseThrow();
-        return Hosts.of(state).stream()
+        return ParallelHosts.of(state).stream()
                 .filter(host -> handover.kind().adopts() || !handover.moved().contains(host.instance()))
                 .toList();
     }

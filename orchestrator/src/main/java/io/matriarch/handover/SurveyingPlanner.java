@@ -31,12 +31,12 @@ public final class SurveyingPlanner implements HandoverPlanner {
     /** The cluster name for instances whose names are not known yet. */
     private static final ClusterName UNNAMED = new ClusterName("surveyed");
 
-    private final Hosts hosts;
+    private final ParallelHosts hosts;
     private final EtcdCaller.Source etcd;
     private final EtcdChoice etcdChoice;
 
     public SurveyingPlanner(HandoverHosts remote, EtcdCaller.Source etcd, EtcdChoice etcdChoice, Executor threads) {
-        this.hosts = new Hosts(remote, threads);
+        this.hosts = new ParallelHosts(remote, threads);
         this.etcd = etcd;
         this.etcdChoice = etcdChoice;
     }
@@ -47,7 +47,7 @@ public final class SurveyingPlanner implements HandoverPlanner {
                 .mapToObj(i -> new InstanceSpec(
                         UNNAMED.instance(i), servers.addresses().get(i), DeclaredRole.REPLICA))
                 .toList();
-        var survey = hosts.survey(Hosts.of(instances, onPort(servers.port())));
+        var survey = hosts.survey(ParallelHosts.of(instances, onPort(servers.port())));
         var choice = survey.patroni().map(this::etcdFor).orElse(SurveyedInventory.Etcd.OF_SERVER);
         var description = SurveyedInventory.describe(survey, servers.name(), choice);
         if (choice == SurveyedInventory.Etcd.EXTERNAL
@@ -110,7 +110,7 @@ public final class SurveyingPlanner implements HandoverPlanner {
 
     @Override
     public Adoption adoption(ClusterSpec spec, SortedMap<String, Secret> declaredPasswords) {
-        var survey = hosts.survey(Hosts.of(spec.instances(), spec.settings()));
+        var survey = hosts.survey(ParallelHosts.of(spec.instances(), spec.settings()));
         var obstacles = new ArrayList<>(AdoptionObstacles.of(spec, survey, declaredPasswords));
         var notes = new ArrayList<>(AdoptionNotes.of(spec, survey));
         var passwords = secrets(spec.settings(), survey, declaredPasswords);
@@ -148,7 +148,7 @@ public final class SurveyingPlanner implements HandoverPlanner {
         }
         HandoverFailure.throwIfAny(obstacles);
         hosts.differences(
-                        Hosts.of(spec.instances(), spec.settings()),
+                        ParallelHosts.of(spec.instances(), spec.settings()),
                         survey.primary().instance())
                 .forEach(what -> notes.add(what + "; see docs/patching.md"));
         return new Adoption(
@@ -167,7 +167,7 @@ public final class SurveyingPlanner implements HandoverPlanner {
                 .flatMap(HostSurvey.Carried::restPassword)
                 .ifPresent(password -> secrets.put(SecretNames.REST_API, password));
         secrets.putAll(declared);
-        secrets.putAll(survey.passwords(settings.inside().replicationRole().value()));
+        secrets.putAll(survey.passwords(settings.databaseSettings().replicationRole().value()));
         return secrets;
     }
 
@@ -177,7 +177,7 @@ public final class SurveyingPlanner implements HandoverPlanner {
             // An adoption that has not touched a server.
             return List.of();
         }
-        var closePorts = hosts.map(Hosts.of(state), host -> {
+        var closePorts = hosts.map(ParallelHosts.of(state), host -> {
             // Fails unless the server runs and lets the superuser in.
             hosts.run(host, "list-slots");
             var saved = toPatroni ? Patroni.in(hosts.run(host, "saved-patroni")) : Optional.<Patroni>empty();
@@ -209,7 +209,7 @@ public final class SurveyingPlanner implements HandoverPlanner {
                     "health checks on port %d fail while Patroni starts, because its Python ignores the user's site directory"
                             .formatted(settings.restPort()));
         }
-        var around = settings.around();
+        var around = settings.sidecars();
         if (around.balancer().isPresent()
                 || around.pooler().isPresent()
                 || around.virtualAddress().isPresent()) {

@@ -6,7 +6,7 @@ import io.matriarch.config.ConfigWarnings;
 import io.matriarch.handover.internal.ServerSoftware;
 import io.matriarch.host.internal.etcd.EtcdSurvey;
 import io.matriarch.host.internal.survey.Account;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostKeyTrust;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.Installation;
@@ -35,7 +35,7 @@ public final class Doctor {
 
     private record Visit(List<Finding> findings, Optional<SurveyedHost> host, List<ServerSoftware> servers) {}
 
-    Doctor(Installation installation, Options options, InstantSource clock) {
+    Doctor(Installation installation, HostCommandOptions options, InstantSource clock) {
         this.installation = installation;
         logins = new Logins(
                 installation.ssh(), options, Account.invoking(options.environment()), new ConcurrentHashMap<>());
@@ -43,17 +43,17 @@ public final class Doctor {
     }
 
     /** Checks the hosts of the clusters that the running server manages. */
-    public static List<Finding> check(Options options, InstantSource clock) throws IOException {
+    public static List<Finding> check(HostCommandOptions options, InstantSource clock) throws IOException {
         return run(options, List.of(), clock);
     }
 
     /** Checks the hosts of an inventory. */
-    public static List<Finding> check(Options options, InventorySource inventory, InstantSource clock)
+    public static List<Finding> check(HostCommandOptions options, InventorySource inventory, InstantSource clock)
             throws IOException {
         return run(options, List.of(inventory), clock);
     }
 
-    private static List<Finding> run(Options options, List<InventorySource> inventory, InstantSource clock)
+    private static List<Finding> run(HostCommandOptions options, List<InventorySource> inventory, InstantSource clock)
             throws IOException {
         var findings = new ArrayList<Finding>();
         var loaded = Installation.load(options.config(), options.environment(), findings);
@@ -64,7 +64,7 @@ public final class Doctor {
         var server = ServerProbe.of(installation.config());
         ConfigWarnings.of(installation.config())
                 .forEach(unsafe -> findings.add(
-                        Findings.warning(ORCHESTRATOR, unsafe.check(), unsafe.message(), unsafe.remedy())));
+                        HostFindings.warning(ORCHESTRATOR, unsafe.check(), unsafe.message(), unsafe.remedy())));
         findings.addAll(JournalProbe.check(installation));
         findings.add(key(installation));
         findings.addAll(server.findings());
@@ -72,7 +72,7 @@ public final class Doctor {
                 ? Topology.of(server.clusters())
                 : Topology.of(inventory.getFirst(), server.clusters());
         if (inventory.isEmpty() && topology.hosts().isEmpty()) {
-            findings.add(Findings.warning(
+            findings.add(HostFindings.warning(
                     ORCHESTRATOR,
                     "hosts",
                     "no hosts were checked, since no cluster is known",
@@ -85,9 +85,9 @@ public final class Doctor {
     private static Finding key(Installation installation) {
         var ssh = installation.ssh();
         return SshKeys.publicKey(ssh)
-                .map(key -> Findings.ok(ORCHESTRATOR, "ssh-key", key))
+                .map(key -> HostFindings.ok(ORCHESTRATOR, "ssh-key", key))
                 .orElse(
-                        Findings.error(
+                        HostFindings.error(
                                 ORCHESTRATOR,
                                 "ssh-key",
                                 "the SSH key %s is missing or cannot be decrypted".formatted(ssh.identityFile()),
@@ -125,7 +125,7 @@ public final class Doctor {
         var own = host.runsPostgres() ? Optional.of(logins.asOrchestrator(host)) : Optional.<Connection>empty();
         if (own.orElse(null) instanceof Connection.Opened(var session)) {
             try (session) {
-                findings.add(Findings.ok(host.name(), "ssh", "host key known; the orchestrator can log in"));
+                findings.add(HostFindings.ok(host.name(), "ssh", "host key known; the orchestrator can log in"));
                 var found = probe.survey(host, session, findings);
                 return new Visit(
                         findings,
@@ -140,7 +140,7 @@ public final class Doctor {
         } else {
             own.ifPresent(failed -> findings.add(loginFailure(host, failed)));
             var admin = trust.logins().asRoot(host, Logins.PROBE_TIMEOUT);
-            logins.adminFailure(host, admin).map(Findings::atMostWarning).ifPresent(findings::add);
+            logins.adminFailure(host, admin).map(HostFindings::atMostWarning).ifPresent(findings::add);
             if (admin instanceof Connection.Opened(var session)) {
                 try (session) {
                     surveyed = probe.survey(host, session, findings);
@@ -151,7 +151,7 @@ public final class Doctor {
         return new Visit(
                 host.runsPostgres()
                         ? findings
-                        : findings.stream().map(Findings::atMostWarning).toList(),
+                        : findings.stream().map(HostFindings::atMostWarning).toList(),
                 surveyed,
                 List.of());
     }
@@ -162,7 +162,7 @@ public final class Doctor {
             case Connection.Unreachable(var reason) -> reason;
             case Connection.Opened _ -> throw new IllegalArgumentException("the login has succeeded");
         };
-        return Findings.error(
+        return HostFindings.error(
                 host.name(),
                 "ssh",
                 "the orchestrator cannot log in: " + why,

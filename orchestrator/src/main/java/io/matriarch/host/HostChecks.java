@@ -2,12 +2,12 @@ package io.matriarch.host;
 
 import io.matriarch.host.internal.etcd.EtcdPlanner;
 import io.matriarch.host.internal.survey.Distribution;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostFacts.Listener;
 import io.matriarch.host.internal.survey.HostSpec.Instance;
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Program;
+import io.matriarch.host.internal.survey.ProgramVersions;
 import io.matriarch.host.internal.survey.Sidecar;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.protocol.internal.TestedVersions;
@@ -107,11 +107,11 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
         var sidecars = Stream.of(Sidecar.HAPROXY, Sidecar.PGBOUNCER, Sidecar.EXPORTER)
                 .filter(sidecar -> host.spec().instances().stream()
                         .anyMatch(
-                                instance -> sidecar.isUsedBy(instance.settings().around())))
-                .map(sidecar -> Program.valueOf(sidecar.name()));
+                                instance -> sidecar.isUsedBy(instance.settings().sidecars())))
+                .map(sidecar -> ProgramVersions.valueOf(sidecar.name()));
         var remedy = "install a later one; %s has PgBouncer and Patroni"
                 .formatted(Distribution.of(facts()).postgresRepository());
-        return Stream.concat(sidecars, Stream.of(Program.OPENSSH, Program.PATRONI))
+        return Stream.concat(sidecars, Stream.of(ProgramVersions.OPENSSH, ProgramVersions.PATRONI))
                 .flatMap(program ->
                         program
                                 .printedOn(facts())
@@ -151,7 +151,7 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
     private List<Finding> backrest() {
         return facts().answer("version", "pgbackrest").flatMap(BackrestVersion::parse).stream()
                 .flatMap(version -> host.spec().instances().stream()
-                        .flatMap(instance -> instance.settings().around().backups().stream())
+                        .flatMap(instance -> instance.settings().sidecars().backups().stream())
                         .map(backups -> backrest(version, backups)))
                 .distinct()
                 .toList();
@@ -248,14 +248,14 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
 
     static Finding disk(String subject, String directory, HostFacts.Disk disk) {
         var message = "%s of %s free for %s"
-                .formatted(Findings.size(disk.freeBytes()), Findings.size(disk.totalBytes()), directory);
+                .formatted(HostFindings.size(disk.freeBytes()), HostFindings.size(disk.totalBytes()), directory);
         if (disk.freeBytes() < LEAST_FREE_BYTES) {
-            return Findings.error(
+            return HostFindings.error(
                     subject, "disk", message, "free space or enlarge the volume; at least 512 MiB are needed");
         }
         return disk.freeBytes() < disk.totalBytes() / 10
-                ? Findings.warning(subject, "disk", message, "free space or enlarge the volume; it is over 90 % full")
-                : Findings.ok(subject, "disk", message);
+                ? HostFindings.warning(subject, "disk", message, "free space or enlarge the volume; it is over 90 % full")
+                : HostFindings.ok(subject, "disk", message);
     }
 
     private Finding clock() {
@@ -301,14 +301,14 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
     }
 
     private Finding ok(String check, String message) {
-        return Findings.ok(host.name(), check, message);
+        return HostFindings.ok(host.name(), check, message);
     }
 
     private Finding warning(String check, String message, String remedy) {
-        return Findings.warning(host.name(), check, message, remedy);
+        return HostFindings.warning(host.name(), check, message, remedy);
     }
 
     private Finding error(String check, String message, String remedy) {
-        return Findings.error(host.name(), check, message, remedy);
+        return HostFindings.error(host.name(), check, message, remedy);
     }
 }

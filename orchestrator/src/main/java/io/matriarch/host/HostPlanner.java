@@ -1,13 +1,13 @@
 package io.matriarch.host;
 
 import com.google.common.hash.Hashing;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostSpec.Instance;
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.HostPlan;
 import io.matriarch.host.internal.survey.Sidecar;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.TestedVersions;
@@ -30,42 +30,42 @@ import java.util.stream.Stream;
 record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
 
     /** For a host that already accepts the orchestrator's login, or where the key is not known. */
-    Plan plan(SurveyedHost host) {
-        return plan(host, Plan.NOTHING);
+    HostPlan plan(SurveyedHost host) {
+        return plan(host, HostPlan.NOTHING);
     }
 
     /** @param publicKey the orchestrator's */
-    Plan plan(SurveyedHost host, String publicKey) {
+    HostPlan plan(SurveyedHost host, String publicKey) {
         return plan(
                 host,
                 host.facts().has("key", publicKey)
-                        ? Plan.NOTHING
-                        : Plan.of(new Step.AuthorizeKey(layout.user(), publicKey)));
+                        ? HostPlan.NOTHING
+                        : HostPlan.of(new PrepareStep.AuthorizeKey(layout.user(), publicKey)));
     }
 
     /** The files for host maintenance. A cluster runs without them, so {@code doctor} does not ask for them. */
-    Plan maintenance(SurveyedHost host) {
+    HostPlan maintenance(SurveyedHost host) {
         return host.spec().instances().stream()
                 .filter(_ -> host.facts().hasSystemd())
                 .flatMap(instance -> Stream.concat(
                         layout.unit(instance).maintenanceFiles().stream(),
                         new HostTools(layout, instance).files(host.facts()).stream()))
                 .map(file -> write(host, file))
-                .reduce(Plan.NOTHING, Plan::and);
+                .reduce(HostPlan.NOTHING, HostPlan::and);
     }
 
     /** A step that writes the file; none if the host has it already. */
-    static Plan write(SurveyedHost host, RootFile file) {
+    static HostPlan write(SurveyedHost host, RootFile file) {
         return host.facts().answer("checksum", file.path()).equals(Optional.of(sha256(file.text())))
-                ? Plan.NOTHING
-                : Plan.of(new Step.WriteFile(file, false));
+                ? HostPlan.NOTHING
+                : HostPlan.of(new PrepareStep.WriteFile(file, false));
     }
 
-    private Plan plan(SurveyedHost host, Plan key) {
+    private HostPlan plan(SurveyedHost host, HostPlan key) {
         if (!host.spec().runsPostgres()) {
-            return Plan.NOTHING;
+            return HostPlan.NOTHING;
         }
-        var account = host.facts().hasAccount() ? Plan.NOTHING : Plan.of(new Step.CreateAccount(layout.user()));
+        var account = host.facts().hasAccount() ? HostPlan.NOTHING : HostPlan.of(new PrepareStep.CreateAccount(layout.user()));
         return host.spec().instances().stream()
                 .flatMap(instance -> Stream.of(
                         postgres(host, instance),
@@ -73,7 +73,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                         virtualIp(host.facts(), instance),
                         unit(host, instance),
                         new PatroniHost(layout, host.facts()).plan(instance)))
-                .reduce(account.and(key).and(directories(host)), Plan::and);
+                .reduce(account.and(key).and(directories(host)), HostPlan::and);
     }
 
     /** The version of the cluster's data; else the declared one; else the newest tested one on any of its hosts. */
@@ -99,11 +99,11 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                         .anyMatch(instance -> instance.id().cluster().equals(cluster)));
     }
 
-    private Plan postgres(SurveyedHost host, Instance instance) {
+    private HostPlan postgres(SurveyedHost host, Instance instance) {
         var version = version(instance);
         if (version.filter(host.facts().postgresVersions()::contains).isPresent()
                 || new PatroniHost(layout, host.facts()).runs(instance)) {
-            return Plan.NOTHING;
+            return HostPlan.NOTHING;
         }
         if (layout.binDirectory().isEmpty()) {
             return install(version.map(major -> "postgresql-" + major).orElse("postgresql"));
@@ -114,7 +114,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 && version.map(String::valueOf).orElse(debian).equals(debian)) {
             return install("postgresql-" + debian);
         }
-        return Plan.of(Findings.error(
+        return HostPlan.of(HostFindings.error(
                 host.name(),
                 "packages",
                 "%s has no programs of PostgreSQL%s"
@@ -122,36 +122,36 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 "install them there, or correct matriarch.postgres.bin-directory"));
     }
 
-    private static Plan sidecars(HostFacts facts, Instance instance) {
+    private static HostPlan sidecars(HostFacts facts, Instance instance) {
         return Stream.of(Sidecar.values())
-                .filter(sidecar -> sidecar.isUsedBy(instance.settings().around()))
+                .filter(sidecar -> sidecar.isUsedBy(instance.settings().sidecars()))
                 .filter(sidecar -> !facts.has("program", sidecar.program))
-                .map(sidecar -> Plan.of(new Step.InstallPackages(
+                .map(sidecar -> HostPlan.of(new PrepareStep.InstallPackages(
                         List.of(sidecar.debianPackage),
                         sidecar.distributionUnit().stream().toList())))
-                .reduce(Plan.NOTHING, Plan::and);
+                .reduce(HostPlan.NOTHING, HostPlan::and);
     }
 
     /** Parents come first: only an empty directory is given to the user. */
-    private Plan directories(SurveyedHost host) {
+    private HostPlan directories(SurveyedHost host) {
         var plan = host.spec().instances().stream()
                 .flatMap(instance -> layout.directories(instance).stream().map(path -> directory(host, instance, path)))
-                .reduce(Plan.NOTHING, Plan::and);
-        return new Plan(
+                .reduce(HostPlan.NOTHING, HostPlan::and);
+        return new HostPlan(
                 plan.steps().stream()
                         .sorted(Comparator.comparing(step -> step.arguments().getLast()))
                         .toList(),
                 plan.findings());
     }
 
-    private Plan directory(SurveyedHost host, Instance instance, String path) {
+    private HostPlan directory(SurveyedHost host, Instance instance, String path) {
         var facts = host.facts();
         var occupied = facts.has("exists", path) && !facts.has("empty", path);
         if (occupied && instance.settings().value(NamedSetting.DATA).equals(Optional.of(path))) {
             // An instance that has data keeps its directory, wherever that is.
             return facts.has("data-version", layout.home(instance)) || facts.has("deployed", layout.home(instance))
-                    ? Plan.NOTHING
-                    : Plan.of(Findings.warning(
+                    ? HostPlan.NOTHING
+                    : HostPlan.of(HostFindings.warning(
                             host.name(),
                             "directories",
                             "pg_data %s is not empty and is left alone; %s would use %s/data"
@@ -159,10 +159,10 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                             "set pg_data to an empty or new directory"));
         }
         if (facts.has("writable", path)) {
-            return Plan.NOTHING;
+            return HostPlan.NOTHING;
         }
         if (occupied) {
-            return Plan.of(Findings.error(
+            return HostPlan.of(HostFindings.error(
                     host.name(),
                     "directories",
                     "%s is not empty and %s cannot write to it".formatted(path, layout.user()),
@@ -170,24 +170,24 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
         }
         // A new base directory goes to the user, so that instances added later need no root.
         var newBase = path.equals(layout.home(instance)) && !facts.has("exists", layout.baseDirectory());
-        return Plan.of(new Step.CreateDirectory(layout.user(), newBase ? layout.baseDirectory() : path));
+        return HostPlan.of(new PrepareStep.CreateDirectory(layout.user(), newBase ? layout.baseDirectory() : path));
     }
 
-    private Plan virtualIp(HostFacts facts, Instance instance) {
+    private HostPlan virtualIp(HostFacts facts, Instance instance) {
         return instance.settings()
-                .around()
+                .sidecars()
                 .virtualAddress()
                 .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
                 .filter(rule -> !facts.has("sudo", rule.example()))
                 .map(rule ->
-                        sudo(facts).and(Plan.of(new Step.WriteFile(rule.file(facts.has("host", "sudo-rs")), true))))
-                .orElse(Plan.NOTHING);
+                        sudo(facts).and(HostPlan.of(new PrepareStep.WriteFile(rule.file(facts.has("host", "sudo-rs")), true))))
+                .orElse(HostPlan.NOTHING);
     }
 
-    private Plan unit(SurveyedHost host, Instance instance) {
+    private HostPlan unit(SurveyedHost host, Instance instance) {
         var facts = host.facts();
         if (!facts.hasSystemd()) {
-            return Plan.of(Findings.warning(
+            return HostPlan.of(HostFindings.warning(
                     host.name(),
                     "unit",
                     "the host does not run systemd, so no agent starts at boot",
@@ -196,13 +196,13 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
         var unit = layout.unit(instance);
         var files = unit.files().stream()
                 .filter(file -> isOutdated(facts, file, startCommand(unit.name())))
-                .map(file -> Plan.of(new Step.WriteFile(file, false)))
-                .reduce(sudo(facts), Plan::and);
+                .map(file -> HostPlan.of(new PrepareStep.WriteFile(file, false)))
+                .reduce(sudo(facts), HostPlan::and);
         // Enabling also starts the unit for the host's shutdown, which may be new.
         var isCurrent = unit.files().stream()
                 .filter(file -> file.path().endsWith(".service"))
                 .noneMatch(file -> isOutdated(facts, file, startCommand(unit.name())));
-        return isCurrent && facts.isEnabled(unit.name()) ? files : files.and(Plan.of(new Step.EnableUnit(unit.name())));
+        return isCurrent && facts.isEnabled(unit.name()) ? files : files.and(HostPlan.of(new PrepareStep.EnableUnit(unit.name())));
     }
 
     static String startCommand(String unit) {
@@ -217,12 +217,12 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 : !checksum.equals(sha256(file.text()));
     }
 
-    private static Plan sudo(HostFacts facts) {
-        return facts.has("program", "sudo") ? Plan.NOTHING : install("sudo");
+    private static HostPlan sudo(HostFacts facts) {
+        return facts.has("program", "sudo") ? HostPlan.NOTHING : install("sudo");
     }
 
-    private static Plan install(String debianPackage) {
-        return Plan.of(new Step.InstallPackages(List.of(debianPackage), List.of()));
+    private static HostPlan install(String debianPackage) {
+        return HostPlan.of(new PrepareStep.InstallPackages(List.of(debianPackage), List.of()));
     }
 
     static String sha256(String text) {

@@ -2,12 +2,12 @@ package io.matriarch.host;
 
 import io.matriarch.host.internal.etcd.EtcdCertificates;
 import io.matriarch.host.internal.etcd.EtcdPlanner;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSpec.Instance;
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Resources;
+import io.matriarch.host.internal.survey.HostScripts;
 import io.matriarch.host.internal.survey.Sidecar;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.ssh.ShellSession;
@@ -30,10 +30,10 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
     /** Adds an error to {@code findings} if the script fails. */
     Optional<SurveyedHost> survey(HostSpec host, ShellSession session, List<Finding> findings) {
         var offset = clockOffset(session);
-        return switch (session.run(Resources.PROBE, arguments(host))) {
+        return switch (session.run(HostScripts.PROBE, arguments(host))) {
             case Outcome.Succeeded(var output) -> Optional.of(new SurveyedHost(host, HostFacts.parse(output, offset)));
             case Outcome.Failed(var why) -> {
-                findings.add(Findings.error(
+                findings.add(HostFindings.error(
                         host.name(),
                         "ssh",
                         "the host could not be examined: " + why,
@@ -104,7 +104,7 @@ record HostProbe(NodeLayout layout, Optional<String> publicKey, InstantSource cl
                 .forEach(file -> questions.add("checksum:" + file.path()));
         questions.add("sudo:" + HostPlanner.startCommand(unit.name()));
         instance.settings()
-                .around()
+                .sidecars()
                 .virtualAddress()
                 .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
                 .ifPresent(rule -> {

@@ -1,9 +1,9 @@
 package io.matriarch.host;
 
 import io.matriarch.host.internal.survey.Distribution;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Program;
+import io.matriarch.host.internal.survey.ProgramVersions;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class HostReport {
             planner.version(instance).ifPresent(version -> findings.addAll(checks.extensions(instance, version)));
             planner.version(instance)
                     .filter(host.facts().postgresVersions()::contains)
-                    .flatMap(version -> Program.POSTGRESQL.check(
+                    .flatMap(version -> ProgramVersions.POSTGRESQL.check(
                             host.name(), version.toString(), "install a later one, and declare it in pg_version"))
                     .ifPresent(findings::add);
         }
@@ -49,7 +49,7 @@ final class HostReport {
 
     private static void pass(List<Finding> findings, SurveyedHost host, String check, String message) {
         if (findings.stream().noneMatch(finding -> finding.check().equals(check))) {
-            findings.add(Findings.ok(host.name(), check, message));
+            findings.add(HostFindings.ok(host.name(), check, message));
         }
     }
 }

@@ -4,7 +4,7 @@ import static io.matriarch.host.internal.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.config.MatriarchConfig;
 import io.matriarch.host.internal.survey.Account;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.Installation;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class JournalProbe {
             var store = Files.getFileStore(nearest);
             return List.of(
                     writable
-                            ? Findings.ok(
+                            ? HostFindings.ok(
                                     ORCHESTRATOR, "journal", file + (nearest.equals(file) ? "" : " (not created yet)"))
                             : error(
                                     "%s does not own %s, and needs to write %s"
@@ -80,7 +80,7 @@ final class JournalProbe {
                 var row = statement.executeQuery("SELECT current_setting('transaction_read_only')::boolean")) {
             return row.next() && row.getBoolean(1)
                     ? error(journal.url() + " is read-only", "point matriarch.journal.url to the primary")
-                    : Findings.ok(ORCHESTRATOR, "journal", journal.url());
+                    : HostFindings.ok(ORCHESTRATOR, "journal", journal.url());
         } catch (SQLException failed) {
             return error(
                     "cannot connect to %s: %s".formatted(journal.url(), failed.getMessage()),
@@ -89,6 +89,6 @@ final class JournalProbe {
     }
 
     private static Finding error(String message, String remedy) {
-        return Findings.error(ORCHESTRATOR, "journal", message, remedy);
+        return HostFindings.error(ORCHESTRATOR, "journal", message, remedy);
     }
 }

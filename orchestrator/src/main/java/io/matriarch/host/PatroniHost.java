@@ -3,8 +3,8 @@ package io.matriarch.host;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Plan;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.HostPlan;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.ssh.AgentUnit;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,7 +24,7 @@ record PatroniHost(NodeLayout layout, HostFacts facts) {
     }
 
     /** An adoption stops Patroni for good, and a release starts it again. In sudo the last rule wins, and an installer's may ask for a password. */
-    Plan plan(HostSpec.Instance instance) {
+    HostPlan plan(HostSpec.Instance instance) {
         return unit(instance)
                 .filter(unit -> unit.matches("[\\w.@-]+\\.service"))
                 .map(unit -> new AgentUnit.RootFile(
@@ -41,7 +41,7 @@ record PatroniHost(NodeLayout layout, HostFacts facts) {
                                 .collect(Collectors.joining())))
                 .filter(_ -> !facts.has(
                         "patroni-sudo", String.valueOf(instance.settings().restPort())))
-                .map(file -> Plan.of(new Step.WriteFile(file, true)))
-                .orElse(Plan.NOTHING);
+                .map(file -> HostPlan.of(new PrepareStep.WriteFile(file, true)))
+                .orElse(HostPlan.NOTHING);
     }
 }

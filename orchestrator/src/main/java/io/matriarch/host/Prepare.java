@@ -13,22 +13,22 @@ import io.matriarch.host.internal.etcd.EtcdStatus;
 import io.matriarch.host.internal.etcd.EtcdSurvey;
 import io.matriarch.host.internal.etcd.EtcdTls;
 import io.matriarch.host.internal.survey.Account;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostKeyTrust;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSteps;
 import io.matriarch.host.internal.survey.Installation;
 import io.matriarch.host.internal.survey.Logins;
 import io.matriarch.host.internal.survey.Parallel;
-import io.matriarch.host.internal.survey.Resources;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.HostScripts;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.discard.Destruction;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.ssh.ShellSession;
 import io.matriarch.ssh.ShellSession.Connection;
@@ -71,7 +71,7 @@ public final class Prepare {
 
     /** @param progress takes whole lines, from several threads */
     public record Request(
-            Options options,
+            HostCommandOptions options,
             InventorySource inventory,
             boolean dryRun,
             boolean acceptNewHostKeys,
@@ -146,7 +146,7 @@ public final class Prepare {
         var ssh = installation.ssh();
         var present = SshKeys.publicKey(ssh);
         if (present.isEmpty() && Files.exists(ssh.identityFile())) {
-            findings.add(Findings.error(
+            findings.add(HostFindings.error(
                     ORCHESTRATOR,
                     "ssh-key",
                     "the SSH key %s cannot be read or decrypted".formatted(ssh.identityFile()),
@@ -281,7 +281,7 @@ public final class Prepare {
         var members =
                 new EtcdCertificateSurvey(installation, trust, findings::add).members(declared, answering, created);
         var changes = new EtcdLogins(
-                        new EtcdCertificates(request.clock().instant(), SecureChance.system()),
+                        new EtcdCertificates(request.clock().instant(), SecureRandoms.system()),
                         new LoginFiles(installation.etcdClientFiles()))
                 .plan(members, declared);
         findings.addAll(changes.findings());
@@ -302,7 +302,7 @@ public final class Prepare {
 
     private EtcdMembership.Changes planMembers(EtcdAdministration etcd, List<SurveyedHost> hosts) {
         if (etcdMembers().isEmpty() && removesEtcdMembers) {
-            findings.add(Findings.error(
+            findings.add(HostFindings.error(
                     "etcd",
                     "members",
                     "prepare does not manage an etcd that matriarch.etcd names",
@@ -345,7 +345,7 @@ public final class Prepare {
         return asRoot(
                 host.host().spec(),
                 STEP_TIMEOUT,
-                session -> session.run(Resources.CHANGE, arguments) instanceof Outcome.Failed(var why)
+                session -> session.run(HostScripts.CHANGE, arguments) instanceof Outcome.Failed(var why)
                         ? Optional.of(host.unavailable(why))
                         : Optional.empty());
     }
@@ -360,7 +360,7 @@ public final class Prepare {
                     installation.account().append(step.file(), step.text().value());
                 }
             } catch (IOException failed) {
-                findings.add(Findings.error(
+                findings.add(HostFindings.error(
                         ORCHESTRATOR,
                         "step",
                         "cannot write %s: %s".formatted(step.file(), failed),
@@ -383,13 +383,13 @@ public final class Prepare {
         return !Finding.anyError(findings);
     }
 
-    private Optional<Finding> apply(String host, List<Step> steps, ShellSession session) {
+    private Optional<Finding> apply(String host, List<PrepareStep> steps, ShellSession session) {
         for (var step : steps) {
             say(host, step.description());
             if (step.run(session) instanceof Outcome.Failed(var why)) {
                 var log =
-                        step instanceof Step.InstallPackages ? " (see /var/log/matriarch-prepare.log on the host)" : "";
-                return Optional.of(Findings.error(
+                        step instanceof PrepareStep.InstallPackages ? " (see /var/log/matriarch-prepare.log on the host)" : "";
+                return Optional.of(HostFindings.error(
                         host,
                         "step",
                         "cannot %s: %s".formatted(step.description(), why),
@@ -414,7 +414,7 @@ public final class Prepare {
                 }
             }
         } catch (IOException failed) {
-            findings.add(Findings.error(
+            findings.add(HostFindings.error(
                     "etcd",
                     "members",
                     "cannot %s: %s".formatted(change.description(), failed.getMessage()),
@@ -438,13 +438,13 @@ public final class Prepare {
                 && trust.logins().asRoot(host, Logins.PROBE_TIMEOUT) instanceof Connection.Opened(var session)) {
             try (session) {
                 say(host.name(), "stop and disable " + EtcdPlanner.UNIT);
-                if (session.run(Resources.CHANGE, List.of("stop_unit", EtcdPlanner.UNIT))
+                if (session.run(HostScripts.CHANGE, List.of("stop_unit", EtcdPlanner.UNIT))
                         instanceof Outcome.Succeeded) {
                     return;
                 }
             }
         }
-        findings.add(Findings.warning(
+        findings.add(HostFindings.warning(
                 host.name(),
                 "unit",
                 "the unit of the removed member was not stopped",

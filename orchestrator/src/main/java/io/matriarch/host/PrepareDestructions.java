@@ -2,7 +2,7 @@ package io.matriarch.host;
 
 import io.matriarch.host.internal.etcd.EtcdMembership;
 import io.matriarch.host.internal.survey.HostSteps;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.protocol.internal.discard.Destruction;
 import java.nio.file.Path;
@@ -37,11 +37,11 @@ final class PrepareDestructions {
         return all;
     }
 
-    private static Optional<String> written(Step step) {
-        if (step instanceof Step.WriteFile(var file, var _)) {
+    private static Optional<String> written(PrepareStep step) {
+        if (step instanceof PrepareStep.WriteFile(var file, var _)) {
             return Optional.of(file.path());
         }
-        return step instanceof Step.WriteSecret secret ? Optional.of(secret.path()) : Optional.empty();
+        return step instanceof PrepareStep.WriteSecret secret ? Optional.of(secret.path()) : Optional.empty();
     }
 
     private static Destruction overwritten(String path, String host) {

@@ -2,19 +2,19 @@ package io.matriarch.host;
 
 import io.matriarch.host.internal.etcd.EtcdPlanner;
 import io.matriarch.host.internal.survey.Distribution;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSteps;
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Plan;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.HostPlan;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /** The whole plan of {@code prepare} for one host. */
-record PreparePlan(SurveyedHost host, Plan plan) {
+record PreparePlan(SurveyedHost host, HostPlan plan) {
 
     /**
      * Plans all hosts.
@@ -38,7 +38,7 @@ record PreparePlan(SurveyedHost host, Plan plan) {
                     if (etcdMembers.contains(host.spec())) {
                         plan = plan.and(
                                 joining.contains(host.spec())
-                                        ? EtcdPlanner.install(host, Plan.NOTHING)
+                                        ? EtcdPlanner.install(host, HostPlan.NOTHING)
                                         : etcd.plan(host));
                     }
                     if (!host.spec().runsPostgres() && !plan.steps().isEmpty()) {
@@ -48,7 +48,7 @@ record PreparePlan(SurveyedHost host, Plan plan) {
                     if (!plan.packages().isEmpty() && !host.facts().has("program", "apt-get")) {
                         var distribution = Distribution.of(host.facts());
                         findings.add(
-                                Findings.error(
+                                HostFindings.error(
                                         host.name(),
                                         "packages",
                                         "the host has no apt-get, and lacks: "
@@ -57,7 +57,7 @@ record PreparePlan(SurveyedHost host, Plan plan) {
                                                 ? distribution.remedy(plan.packages())
                                                 : "install their counterparts, as docs/hosts.md describes, and run prepare again"));
                     }
-                    return new PreparePlan(host, plan.and(new Plan(List.of(), findings)));
+                    return new PreparePlan(host, plan.and(new HostPlan(List.of(), findings)));
                 })
                 .toList();
     }
@@ -67,14 +67,14 @@ record PreparePlan(SurveyedHost host, Plan plan) {
         return new HostSteps(
                 host.spec(),
                 plan.steps().stream()
-                        .filter(step -> (step instanceof Step.StartUnit) == starting)
+                        .filter(step -> (step instanceof PrepareStep.StartUnit) == starting)
                         .toList());
     }
 
     Finding unavailable(String why) {
         var isVersioned =
                 plan.packages().stream().anyMatch(name -> name.startsWith("postgresql-") && why.contains(name));
-        return Findings.error(
+        return HostFindings.error(
                 host.name(),
                 "packages",
                 "apt-get cannot install %s: %s".formatted(String.join(", ", plan.packages()), why),

@@ -2,7 +2,7 @@ package io.matriarch.host;
 
 import io.matriarch.config.Listen;
 import io.matriarch.config.MatriarchConfig;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HttpCall;
 import io.matriarch.host.internal.survey.Installation;
 import io.matriarch.http.wire.ClusterBody;
@@ -61,11 +61,11 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
     }
 
     private static ServerProbe read(HttpCall api, List<ClusterBody> bodies) throws IOException {
-        var findings = new ArrayList<>(List.of(Findings.ok(Installation.ORCHESTRATOR, "api", api.baseUrl())));
+        var findings = new ArrayList<>(List.of(HostFindings.ok(Installation.ORCHESTRATOR, "api", api.baseUrl())));
         SortedMap<ClusterName, ClusterState> clusters = new TreeMap<>();
         for (var body : bodies) {
             if (body.lifecycle().equals("managed")) {
-                findings.addAll(judge(body));
+                findings.addAll(check(body));
                 var state = api.get("/v1/clusters/%s/state".formatted(body.name()));
                 clusters.put(
                         new ClusterName(body.name()),
@@ -77,11 +77,11 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
         return new ServerProbe(findings, clusters);
     }
 
-    static List<Finding> judge(ClusterBody cluster) {
+    static List<Finding> check(ClusterBody cluster) {
         var name = cluster.name();
         var findings = new ArrayList<Finding>();
         if (cluster.paused()) {
-            findings.add(Findings.warning(
+            findings.add(HostFindings.warning(
                     name,
                     "failover",
                     "automatic failover is paused",
@@ -89,11 +89,11 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
         }
         var remedy = "see matriarch list and matriarch events " + name;
         if (cluster.rows().stream().noneMatch(row -> !row.role().equals("replica") && row.isWell())) {
-            findings.add(Findings.error(name, "instances", "the cluster has no running primary", remedy));
+            findings.add(HostFindings.error(name, "instances", "the cluster has no running primary", remedy));
         }
         cluster.rows().stream()
                 .filter(row -> !row.isWell())
-                .forEach(row -> findings.add(Findings.warning(
+                .forEach(row -> findings.add(HostFindings.warning(
                         name,
                         "instances",
                         "%s is %s%s"
@@ -103,11 +103,11 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
                                         row.note().map(note -> ": " + note).orElse("")),
                         remedy)));
         return findings.isEmpty()
-                ? List.of(Findings.ok(name, "instances", cluster.rows().size() + " healthy"))
+                ? List.of(HostFindings.ok(name, "instances", cluster.rows().size() + " healthy"))
                 : findings;
     }
 
     private static ServerProbe failed(String message, String remedy) {
-        return new ServerProbe(List.of(Findings.error(Installation.ORCHESTRATOR, "api", message, remedy)), Map.of());
+        return new ServerProbe(List.of(HostFindings.error(Installation.ORCHESTRATOR, "api", message, remedy)), Map.of());
     }
 }

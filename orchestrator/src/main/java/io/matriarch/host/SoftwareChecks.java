@@ -1,14 +1,14 @@
 package io.matriarch.host;
 
 import io.matriarch.handover.internal.ServerSoftware;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.NodeLayout;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.ssh.ShellSession;
 import io.matriarch.ssh.SshHandoverHosts;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ record SoftwareChecks(NodeLayout layout, Map<ClusterName, ClusterState> managed)
                         (cluster, members) -> differences(members, answers, libc)
                                 .forEach(
                                         what -> findings.add(
-                                                Findings.warning(
+                                                HostFindings.warning(
                                                         cluster.value(),
                                                         "software",
                                                         what,
@@ -85,9 +85,9 @@ record SoftwareChecks(NodeLayout layout, Map<ClusterName, ClusterState> managed)
         return found;
     }
 
-    private Optional<Standing> standing(InstanceId id) {
+    private Optional<HostEligibility> standing(InstanceId id) {
         return Optional.ofNullable(managed.get(id.cluster()))
                 .filter(state -> state.leader().isPresent())
-                .flatMap(state -> state.instance(id).map(member -> new Standing(state, member)));
+                .flatMap(state -> state.instance(id).map(member -> new HostEligibility(state, member)));
     }
 }

@@ -1,12 +1,12 @@
 package io.matriarch.host;
 
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.spec.VirtualIpSpec;
 import io.matriarch.ssh.AgentUnit.RootFile;
 import java.util.Locale;
 
 /** The sudo rule for the commands with which an agent moves a virtual IP. A rule for all of {@code ip} would grant a root shell. */
-record VirtualIpRule(String user, InstanceId instance, VirtualAddressSpec vip) {
+record VirtualIpRule(String user, InstanceId instance, VirtualIpSpec vip) {
 
     String path() {
         return "/etc/sudoers.d/matriarch-vip-" + instance.value();

@@ -89,8 +89,8 @@ final class Connections {
         var transport =
                 tls.map(engines -> TLS.create(engines, TLSClosing.eagerClose())).orElseGet(Connections::plain);
         return Tcp.get(system)
-                .bind(host, port, BACKLOG, List.of(), false, Optional.of(Limits.IDLE_FOR))
-                .mapAsync(1, incoming -> whenThereIsRoom().thenApply(_ -> serve(incoming, transport, tls.isPresent())))
+                .bind(host, port, BACKLOG, List.of(), false, Optional.of(Limits.IDLE_TIMEOUT))
+                .mapAsync(1, incoming -> whenSlotIsFree().thenApply(_ -> serve(incoming, transport, tls.isPresent())))
                 .withAttributes(ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider()))
                 .to(Sink.ignore())
                 .run(materializer);
@@ -100,15 +100,15 @@ final class Connections {
         open.forEach(Connection::close);
     }
 
-    private CompletionStage<NotUsed> whenThereIsRoom() {
+    private CompletionStage<NotUsed> whenSlotIsFree() {
         var delay = pending.delay();
-        var room = new CompletableFuture<NotUsed>();
+        var slot = new CompletableFuture<NotUsed>();
         if (delay.isZero()) {
-            room.complete(NotUsed.getInstance());
+            slot.complete(NotUsed.getInstance());
         } else {
-            materializer.scheduleOnce(DurationConverters.toScala(delay), () -> room.complete(NotUsed.getInstance()));
+            materializer.scheduleOnce(DurationConverters.toScala(delay), () -> slot.complete(NotUsed.getInstance()));
         }
-        return room;
+        return slot;
     }
 
     private Connection serve(
@@ -119,7 +119,7 @@ final class Connections {
         var peer = incoming.remoteAddress();
         open.add(connection);
         pending.add(connection, peer.getAddress().getHostAddress()).ifPresent(Connection::close);
-        var head = new FirstHead();
+        var head = new FirstRequestHeaders();
         var http = Flow.<HttpRequest>create()
                 .mapAsync(1, request -> handler.handle(secure ? asHttps(request) : request, connection))
                 .join(Http.get(system).serverLayer(settings, Optional.of(peer)));
@@ -154,7 +154,7 @@ final class Connections {
 
         private final SharedKillSwitch killSwitch = KillSwitches.shared("connection");
         private final Cancellable timeout =
-                materializer.scheduleOnce(DurationConverters.toScala(Limits.PENDING_FOR), this::closeIfPending);
+                materializer.scheduleOnce(DurationConverters.toScala(Limits.PENDING_TIMEOUT), this::closeIfPending);
         private Quota.Share share = () -> {};
 
         private Connection() {}

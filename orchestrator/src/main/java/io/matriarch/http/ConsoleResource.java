@@ -6,7 +6,7 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.util.ByteString;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Rejection;
@@ -81,7 +81,7 @@ final class ConsoleResource {
         return call.path().endsWith("/")
                 ? file(INDEX)
                 : CompletableFuture.completedStage(
-                        Answers.with(HttpResponse.create().withStatus(302), "Location", "ui/"));
+                        Responses.with(HttpResponse.create().withStatus(302), "Location", "ui/"));
     }
 
     private CompletionStage<HttpResponse> file(String name) {

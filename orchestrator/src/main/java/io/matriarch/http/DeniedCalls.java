@@ -6,7 +6,7 @@ import io.matriarch.access.TokenText;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Rejection;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.protocol.access.Caller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,11 +45,11 @@ final class DeniedCalls {
         return new Rejection(
                         Fault.TOO_MANY_LOGINS,
                         "%s; there were more than %d failed logins in a minute"
-                                .formatted(rejection.detail(), FailedLogins.MOST_PER_ADDRESS))
+                                .formatted(rejection.detail(), FailedLogins.MAX_PER_ADDRESS))
                 .withHeader("Retry-After", Long.toString(verdict.retryAfter().toSeconds() + 1));
     }
 
-    void ofCaller(HttpRequest request, Caller caller, Rejection rejection) {
+    void logDenied(HttpRequest request, Caller caller, Rejection rejection) {
         if (rejection.fault().equals(Fault.FORBIDDEN) || rejection.fault().equals(Fault.TOO_MANY)) {
             log(request, " by " + caller.name(), rejection);
         }
@@ -59,7 +59,7 @@ final class DeniedCalls {
         LOG.warn(
                 "denied {} {}{} from {}: {} {}",
                 request.method().name(),
-                Shown.of(TokenText.redacted(request.getUri().getPathString())),
+                SafeText.of(TokenText.redacted(request.getUri().getPathString())),
                 by,
                 address(request),
                 rejection.fault().status(),

@@ -2,10 +2,10 @@ package io.matriarch.http;
 
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameter;
 import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Reply;
@@ -26,9 +26,9 @@ final class DetailResource {
     private static final int CONTEXT_EVENTS = 20;
 
     private final ClusterGateway gateway;
-    private final Journal journal;
+    private final AsyncJournal journal;
 
-    DetailResource(ClusterGateway gateway, Journal journal) {
+    DetailResource(ClusterGateway gateway, AsyncJournal journal) {
         this.gateway = gateway;
         this.journal = journal;
     }
@@ -46,19 +46,19 @@ final class DetailResource {
     }
 
     private CompletionStage<HttpResponse> instances(Call call) {
-        return call.allowing().view(gateway)
-                .thenApply(view -> Answers.json(200, InstanceBody.all(view)));
+        return call.checkParameters().view(gateway)
+                .thenApply(view -> Responses.json(200, InstanceBody.all(view)));
     }
 
     private CompletionStage<HttpResponse> history(Call call) {
-        var cluster = call.allowing().cluster();
+        var cluster = call.checkParameters().cluster();
         var from = call.number(Parameters.FROM);
         var limit = (int) call.number(LIMIT);
         var earlier = (int) Math.min(CONTEXT_EVENTS, from - 1);
         var narrator = new EventNarrator();
         return journal.requireKnown(cluster)
                 .thenCompose(_ -> journal.read(cluster, from - earlier, limit + earlier))
-                .thenApply(entries -> Answers.json(
+                .thenApply(entries -> Responses.json(
                         200,
                         entries.stream()
                                 .map(entry -> HistoryLineBody.of(entry, narrator))

@@ -20,7 +20,7 @@ import io.matriarch.http.internal.host.HostResource;
 import io.matriarch.http.internal.inventory.ApplyResource;
 import io.matriarch.http.internal.inventory.DeclaredSecrets;
 import io.matriarch.http.internal.job.JobResource;
-import io.matriarch.http.internal.journal.AuditResource;
+import io.matriarch.http.internal.journal.ReplayResource;
 import io.matriarch.http.internal.journal.EventResource;
 import io.matriarch.http.internal.journal.EventStream;
 import io.matriarch.http.internal.journal.JournalResource;
@@ -31,14 +31,14 @@ import io.matriarch.http.internal.operation.Placements;
 import io.matriarch.http.internal.pooler.ReconnectResource;
 import io.matriarch.http.internal.rollout.MaintenanceResource;
 import io.matriarch.http.internal.rotation.RotateResource;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.internal.site.SiteResource;
 import io.matriarch.http.internal.upgrade.MajorUpgradeResource;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.runtime.internal.HostAliases;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -56,8 +56,8 @@ import java.util.concurrent.Executors;
 public final class HttpApi implements AutoCloseable {
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(2);
-    private static final Duration RUNNING_REQUESTS = Duration.ofSeconds(25);
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(25);
+    private static final Duration FLUSH_DELAY = Duration.ofSeconds(1);
 
     private final List<Route> routes;
     private final Router router;
@@ -68,30 +68,30 @@ public final class HttpApi implements AutoCloseable {
     private HttpApi(ActorSystem<?> system, HttpSettings settings, BackupFile.Source backup, HttpPorts ports) {
         this.blocking = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("http-blocking-", 0).factory());
-        var journal = new Journal(ports.log(), blocking);
+        var journal = new AsyncJournal(ports.log(), blocking);
         this.metrics = new Metrics(ports.gateway(), ports.log(), blocking);
         ports.tls().authority().ifPresent(authority -> metrics.reportCaExpiry(authority.notAfter()));
         var access = ports.access();
         this.routes = routes(ports, journal, metrics, new JournalResource(backup, access.audit(), blocking));
-        routes.addAll(new TokenResource(access.tokens(), ports.clock(), SecureChance.system(), blocking)
+        routes.addAll(new TokenResource(access.tokens(), ports.clock(), SecureRandoms.system(), blocking)
                 .routes(this::routes, settings.token().isPresent()));
         var served = new ArrayList<>(routes);
         served.addAll(new ConsoleResource().routes());
         this.router = new Router(
                 served,
-                new Guard(
+                new Authenticator(
                         settings,
                         new TokenVerifier(access.tokens(), Ticker.system(), blocking),
                         ports.clock(),
                         blocking),
-                new IdempotentAnswers(ports.keys(), ports.clock(), new RandomIds(), Pause.real(), blocking),
+                new IdempotentResponses(ports.keys(), ports.clock(), new RandomIds(), Pause.real(), blocking),
                 ports.ready(),
                 Materializer.createMaterializer(system));
         this.connections = new Connections(system, serverSettings(system), router::handle);
     }
 
-    private static List<Route> routes(HttpPorts ports, Journal journal, Metrics metrics, JournalResource backups) {
-        var secrets = new DeclaredSecrets(ports.secrets(), journal, SecureChance.system());
+    private static List<Route> routes(HttpPorts ports, AsyncJournal journal, Metrics metrics, JournalResource backups) {
+        var secrets = new DeclaredSecrets(ports.secrets(), journal, SecureRandoms.system());
         var placements = new Placements(ports.gateway(), journal, new HostAliases(InetAddress::getAllByName));
         var apply = new ApplyPorts(
                 ports.gateway(), ports.etcd(), ports.etcdChanges(), ports.handovers(), ports.repositories(), ports.clock());
@@ -108,7 +108,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new ReconnectResource(ports.gateway()).routes());
         routes.addAll(new RotateResource(ports.gateway(), ports.secrets(), journal).routes());
         routes.addAll(new EventResource(journal, new EventStream(ports.feed(), HEARTBEAT), ports.clock()).routes());
-        routes.addAll(new AuditResource(ports.gateway(), journal).routes());
+        routes.addAll(new ReplayResource(ports.gateway(), journal).routes());
         routes.addAll(new DetailResource(ports.gateway(), journal).routes());
         var logs = new IncidentLogs(journal);
         routes.addAll(new IncidentResource(logs, ports.clock()).routes());
@@ -212,7 +212,7 @@ public final class HttpApi implements AutoCloseable {
             var idle = api.router.whenIdle();
             return idle.toCompletableFuture().isDone()
                     ? idle
-                    : idle.acceptEither(after(RUNNING_REQUESTS), _ -> {}).thenCompose(_ -> after(LAST_ANSWERS));
+                    : idle.acceptEither(after(DRAIN_TIMEOUT), _ -> {}).thenCompose(_ -> after(FLUSH_DELAY));
         }
 
         private CompletionStage<Void> after(Duration delay) {

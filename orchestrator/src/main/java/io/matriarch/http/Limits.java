@@ -9,12 +9,12 @@ final class Limits {
     /** Connections that have not shown a valid token. */
     static final int PENDING_CONNECTIONS = 256;
 
-    static final int FIRST_HEAD_BYTES = 32 << 10;
+    static final int FIRST_HEADERS_BYTES = 32 << 10;
 
-    static final Duration PENDING_FOR = Duration.ofSeconds(10);
+    static final Duration PENDING_TIMEOUT = Duration.ofSeconds(10);
 
     /** Longer than a request may take. Heartbeats keep streams of events from looking idle. */
-    static final Duration IDLE_FOR = Duration.ofSeconds(125);
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(125);
 
     static final int CONNECTIONS = 512;
     static final int CONNECTIONS_PER_TOKEN = 256;

@@ -8,7 +8,7 @@ import akka.http.javadsl.model.MediaTypes;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.http.internal.explain.RiskMetrics;
-import io.matriarch.http.internal.journal.JournalFigures;
+import io.matriarch.http.internal.journal.JournalCounters;
 import io.matriarch.http.internal.operation.OperationMetrics;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
@@ -51,7 +51,7 @@ final class Metrics implements AutoCloseable {
     private final ExecutorService blocking;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics garbage = new JvmGcMetrics();
-    private final Map<ClusterName, JournalFigures> figures = new ConcurrentSkipListMap<>();
+    private final Map<ClusterName, JournalCounters> counters = new ConcurrentSkipListMap<>();
     private final MultiGauge instances;
     private final MultiGauge epochs;
     private final MultiGauge outages;
@@ -141,8 +141,8 @@ final class Metrics implements AutoCloseable {
         return registry.scrape(EXPOSITION);
     }
 
-    private JournalFigures count(ClusterName cluster, long sequence, Tags tags) {
-        var before = figures.get(cluster);
+    private JournalCounters count(ClusterName cluster, long sequence, Tags tags) {
+        var before = counters.get(cluster);
         if (before != null && before.sequence() == sequence) {
             return before;
         }
@@ -157,15 +157,15 @@ final class Metrics implements AutoCloseable {
                     f -> f.failoverRefusals());
             counter("matriarch.command.refusals", "Refused commands", cluster, tags, f -> f.commandRefusals());
         }
-        var now = (before == null ? JournalFigures.NONE : before).upToDate(log, cluster);
-        figures.put(cluster, now);
+        var now = (before == null ? JournalCounters.NONE : before).upToDate(log, cluster);
+        counters.put(cluster, now);
         return now;
     }
 
     private Meter counter(
-            String name, String description, ClusterName cluster, Tags tags, ToDoubleFunction<JournalFigures> figure) {
+            String name, String description, ClusterName cluster, Tags tags, ToDoubleFunction<JournalCounters> figure) {
         return FunctionCounter.builder(
-                        name, figures, all -> figure.applyAsDouble(all.getOrDefault(cluster, JournalFigures.NONE)))
+                        name, counters, all -> figure.applyAsDouble(all.getOrDefault(cluster, JournalCounters.NONE)))
                 .description(description)
                 .tags(tags)
                 .register(registry);

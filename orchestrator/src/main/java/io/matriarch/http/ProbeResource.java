@@ -4,7 +4,7 @@ import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
@@ -31,7 +31,7 @@ final class ProbeResource {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/healthz", call -> done(Answers.text(200, "alive\n")))
+                Route.get("/healthz", call -> done(Responses.text(200, "alive\n")))
                         .withoutToken()
                         .withContract(Contract.of("Liveness probe.")
                                 .returning(Reply.text("text/plain", "The process is running."))
@@ -60,7 +60,7 @@ final class ProbeResource {
                     Fault.NOT_READY,
                     "cluster state is being recovered from the journal, or the journal cannot be written");
         }
-        return done(Answers.text(200, "ready\n"));
+        return done(Responses.text(200, "ready\n"));
     }
 
     private static CompletionStage<HttpResponse> done(HttpResponse response) {

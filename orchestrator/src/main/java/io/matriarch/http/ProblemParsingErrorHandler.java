@@ -6,9 +6,9 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.scaladsl.model.ErrorInfo;
 import akka.http.scaladsl.model.StatusCode;
 import akka.http.scaladsl.settings.ServerSettings;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import java.util.List;
 
 /** Answers a request that Akka HTTP cannot parse with a problem document, like any other error. */
@@ -23,6 +23,6 @@ public final class ProblemParsingErrorHandler extends ParsingErrorHandler {
     @Override
     public HttpResponse handle(StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
         var fault = new Fault(status.intValue(), Fault.MALFORMED_REQUEST.code(), Fault.MALFORMED_REQUEST.title());
-        return Answers.problem(fault.at("", Shown.of(error.summary()), List.of()));
+        return Responses.problem(fault.at("", SafeText.of(error.summary()), List.of()));
     }
 }

@@ -8,14 +8,14 @@ import akka.stream.Materializer;
 import io.matriarch.access.FailedLogins;
 import io.matriarch.access.TokenText;
 import io.matriarch.cluster.sharding.ClusterUnavailableException;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Login;
 import io.matriarch.http.internal.route.Permissions;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
@@ -44,11 +44,11 @@ final class Router {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
     /** Less than the request timeout of {@link HttpApi}. */
-    private static final Duration FOR_COMMANDS = Duration.ofSeconds(115);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(115);
 
     private final List<Route> routes;
-    private final Guard guard;
-    private final IdempotentAnswers answers;
+    private final Authenticator authenticator;
+    private final IdempotentResponses answers;
     private final BooleanSupplier ready;
     private final RequestBodies bodies;
     private final Streams streams;
@@ -57,29 +57,29 @@ final class Router {
 
     Router(
             List<Route> routes,
-            Guard guard,
-            IdempotentAnswers answers,
+            Authenticator authenticator,
+            IdempotentResponses answers,
             BooleanSupplier ready,
             Materializer materializer) {
         this.routes = List.copyOf(routes);
-        this.guard = guard;
+        this.authenticator = authenticator;
         this.answers = answers;
         this.ready = ready;
         this.bodies = new RequestBodies(materializer);
-        this.streams = new Streams(guard, materializer);
+        this.streams = new Streams(authenticator, materializer);
     }
 
     CompletionStage<HttpResponse> handle(HttpRequest request, Connections.Connection connection) {
         var ticker = Ticker.system();
         var arrived = ticker.nanos();
-        Supplier<Duration> timeLeft = () -> FOR_COMMANDS.minusNanos(ticker.nanos() - arrived);
+        Supplier<Duration> timeLeft = () -> COMMAND_TIMEOUT.minusNanos(ticker.nanos() - arrived);
         // Akka's own answer is a 503, which in this API means that nothing was done.
         request.getHeader(TimeoutAccess.class)
                 .ifPresent(
                         header -> header.timeoutAccess().updateHandler(late -> problem(late, new TimeoutException())));
         var found = find(request);
         var open = found.filter(it -> it.route().role().isEmpty()).isPresent();
-        var admitted = guard.admit(request, open);
+        var admitted = authenticator.authenticate(request, open);
         // Registered first, because the command can begin on this thread.
         var ticket = new Object();
         var answered = new CompletableFuture<HttpResponse>();
@@ -94,7 +94,7 @@ final class Router {
                 })
                 .thenCompose(stage -> stage)
                 .exceptionally(failure -> problem(request, unwrapped(failure)))
-                .thenApply(Router::withHeadersOfItsStatus);
+                .thenApply(Router::withStatusHeaders);
         return response.whenComplete((answer, _) -> {
             running.remove(ticket);
             answered.complete(answer);
@@ -131,7 +131,7 @@ final class Router {
             var memory = bodies.reserve(request, route);
             return bodies.receive(request, route)
                     .thenApply(body -> new Call(request, route.contract(), found.captures(), body, login, timeLeft))
-                    .thenCompose(call -> route.acts() && !route.secretResponse()
+                    .thenCompose(call -> route.isWrite() && !route.secretResponse()
                             ? answers.once(call, () -> respond(route, call))
                             : respond(route, call))
                     .exceptionally(failure -> problem(request, unwrapped(failure)))
@@ -156,7 +156,7 @@ final class Router {
     private Throwable logged(HttpRequest request, Login login, Throwable failure) {
         var cause = unwrapped(failure);
         if (cause instanceof Rejection rejection) {
-            denied.ofCaller(request, login.caller(), rejection);
+            denied.logDenied(request, login.caller(), rejection);
         }
         return cause;
     }
@@ -205,26 +205,26 @@ final class Router {
     }
 
     private static HttpResponse problem(HttpRequest request, Throwable failure) {
-        var path = Shown.of(TokenText.redacted(request.getUri().getPathString()));
+        var path = SafeText.of(TokenText.redacted(request.getUri().getPathString()));
         return switch (failure) {
             case Rejection r ->
-                r.withItsHeaders(Answers.problem(
+                r.addHeadersTo(Responses.problem(
                         r.fault().at(path, r.detail(), r.violations()).withCondition(r.condition())));
             case ClusterUnavailableException unsent ->
-                Answers.problem(Fault.NOT_READY.at(path, String.valueOf(unsent.getMessage()), List.of()));
+                Responses.problem(Fault.NOT_READY.at(path, String.valueOf(unsent.getMessage()), List.of()));
             case JournalException journal
             when journal.isConnectionFailure() -> {
                 LOG.warn("{} {}: {}", request.method().name(), path, journal.getMessage());
-                yield Answers.problem(Fault.NOT_READY.at(path, "the journal is unreachable", List.of()));
+                yield Responses.problem(Fault.NOT_READY.at(path, "the journal is unreachable", List.of()));
             }
             case TimeoutException late ->
-                Answers.problem(Fault.TIMED_OUT.at(
+                Responses.problem(Fault.TIMED_OUT.at(
                         path,
                         "timed out waiting for the cluster; check its events to see whether the command was executed",
                         List.of()));
             default -> {
                 LOG.error("{} {} failed", request.method().name(), path, failure);
-                yield Answers.problem(Fault.INTERNAL.at(path, "see the server log", List.of()));
+                yield Responses.problem(Fault.INTERNAL.at(path, "see the server log", List.of()));
             }
         };
     }
@@ -234,11 +234,11 @@ final class Router {
         return failure instanceof CompletionException && cause != null ? unwrapped(cause) : failure;
     }
 
-    private static HttpResponse withHeadersOfItsStatus(HttpResponse response) {
+    private static HttpResponse withStatusHeaders(HttpResponse response) {
         return switch (response.status().intValue()) {
-            case 401 -> Answers.with(response, "WWW-Authenticate", "Bearer realm=\"matriarch\"");
+            case 401 -> Responses.with(response, "WWW-Authenticate", "Bearer realm=\"matriarch\"");
             case 429, 503 ->
-                response.getHeader("Retry-After").isPresent() ? response : Answers.with(response, "Retry-After", "1");
+                response.getHeader("Retry-After").isPresent() ? response : Responses.with(response, "Retry-After", "1");
             default -> response;
         };
     }

@@ -26,11 +26,11 @@ final class Streams {
     private static final Duration START_WITHIN = Duration.ofSeconds(5);
 
     private final Quota quota = new Quota(Limits.STREAMS, Limits.STREAMS_PER_TOKEN);
-    private final Guard guard;
+    private final Authenticator authenticator;
     private final Materializer materializer;
 
-    Streams(Guard guard, Materializer materializer) {
-        this.guard = guard;
+    Streams(Authenticator authenticator, Materializer materializer) {
+        this.authenticator = authenticator;
         this.materializer = materializer;
     }
 
@@ -72,7 +72,7 @@ final class Streams {
 
     /** A download is aborted, because the client would mistake a regular end for a complete file. */
     private void check(Login login, SharedKillSwitch end, boolean endless) {
-        guard.recheck(login).exceptionally(failure -> {
+        authenticator.recheck(login).exceptionally(failure -> {
             var why = Router.unwrapped(failure).getMessage();
             LOG.warn("ending a stream of {}: {}", login.caller().name(), why);
             if (endless) {

@@ -28,7 +28,7 @@ final class AccessReader {
     static final List<String> FIELDS = List.of("title", "role", "order", "rules", "user", "db", "addr", "auth");
 
     /** The order of a rule that declares none. */
-    private static final long LAST = 1000;
+    private static final long DEFAULT_ORDER = 1000;
 
     /** The networks that {@code intra} stands for. */
     private static final String INTRANET = "node_firewall_intranet";
@@ -36,7 +36,7 @@ final class AccessReader {
     private static final String INTRANET_RULE = "node_firewall_intranet must be a list of networks, such as 10.0.0.0/8";
 
     private static final String PASSWORD = "scram-sha-256";
-    private static final List<String> OF_POOLER =
+    private static final List<String> POOLER_METHODS =
             List.of("trust", "reject", "md5", "password", PASSWORD, "peer", "cert");
     private static final String ADDRESS_RULE =
             "addr must be local, localhost, admin, infra, cluster, intra, world, an address, a network or a host name";
@@ -85,7 +85,7 @@ final class AccessReader {
                                                 line.users(),
                                                 line.address().orElse(""),
                                                 line.method().split(" ", 2)[0],
-                                                String.join(", ", OF_POOLER)))));
+                                                String.join(", ", POOLER_METHODS)))));
         var understood = all.rules().stream()
                 .map(rule -> new AccessRule(
                         rule.title(),
@@ -96,7 +96,7 @@ final class AccessReader {
     }
 
     private static boolean isForPooler(Line line) {
-        return OF_POOLER.contains(line.method())
+        return POOLER_METHODS.contains(line.method())
                 && !line.type().contains("gss")
                 && line.address()
                         .filter(address -> address.matches("samehost|samenet") || AccessLine.isHostName(address))
@@ -116,11 +116,11 @@ final class AccessReader {
             return new AccessSpec(rules, defaults.isPresent());
         }
         return new AccessSpec(
-                Stream.concat(rules.stream(), Stream.of(everybodyInside())).toList(), true);
+                Stream.concat(rules.stream(), Stream.of(intranetRule())).toList(), true);
     }
 
     /** Without declared default rules, password logins are allowed from the declared intranet. */
-    private AccessRule everybodyInside() {
+    private AccessRule intranetRule() {
         var lines = intranet().stream()
                 .map(network -> new Line("host", "all", "all", Optional.of(network), passwordMethod("all")))
                 .toList();
@@ -155,9 +155,9 @@ final class AccessReader {
                         0,
                         1_000_000,
                         "order must be an integer from 0 to 1000000; rules with a lower order come first"))
-                .orElse(LAST);
+                .orElse(DEFAULT_ORDER);
         var title = rule.text("title").orElse("").replaceAll("\\s+", " ");
-        var lines = rule.get("rules").isPresent() ? written(rule, ofPooler) : composed(rule);
+        var lines = rule.get("rules").isPresent() ? literalLines(rule, ofPooler) : composedLines(rule);
         reader.findings().budget().read(lines.size());
         var scope = rule.get("role").map(this::scope).orElse(Optional.of(Scope.EVERYWHERE));
         return scope.map(where -> new Ordered(order, new AccessRule(title, where, lines)));
@@ -181,7 +181,7 @@ final class AccessReader {
         });
     }
 
-    private List<Line> written(RecordFields rule, boolean ofPooler) {
+    private List<Line> literalLines(RecordFields rule, boolean ofPooler) {
         var lines = new ArrayList<Line>();
         for (var item : rule.list("rules", "rules must be a list of pg_hba.conf lines")) {
             reader.text(item, AccessLine.RULE)
@@ -226,7 +226,7 @@ final class AccessReader {
                 .toList();
     }
 
-    private List<Line> composed(RecordFields rule) {
+    private List<Line> composedLines(RecordFields rule) {
         var place = rule.get("addr");
         if (place.isEmpty()) {
             reader.refuse(rule.value(), "a rule must have either addr or rules (a list of pg_hba.conf lines)");

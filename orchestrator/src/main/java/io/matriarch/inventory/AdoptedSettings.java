@@ -86,7 +86,7 @@ final class AdoptedSettings {
                     "pg_etcd_login has no effect with pg_etcd_external; declare pg_etcd_username or pg_etcd_cert");
         }
         if (settings.declared(NamedSetting.UPSTREAM_SLOT).isPresent()
-                && settings.inside().upstream().isEmpty()) {
+                && settings.databaseSettings().upstream().isEmpty()) {
             findings.adjusted(
                     at(NamedSetting.UPSTREAM_SLOT.key()), "pg_upstream_slot applies only to standby clusters");
         }
@@ -111,7 +111,7 @@ final class AdoptedSettings {
         if (next.usesExternalEtcd() && next.etcdEndpoints().isEmpty()) {
             found.add("pg_etcd_external requires the group etcd");
         }
-        if (!Declarations.isThere(state)) {
+        if (!Declarations.exists(state)) {
             return found;
         }
         if (next.usesExternalEtcd() != state.settings().usesExternalEtcd()) {

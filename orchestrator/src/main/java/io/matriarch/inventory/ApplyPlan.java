@@ -13,7 +13,7 @@ import io.matriarch.inventory.internal.variable.Declarations;
 import io.matriarch.inventory.internal.variable.IgnoredKeys;
 import io.matriarch.inventory.internal.variable.InventoryKeys;
 import io.matriarch.inventory.yaml.YamlNode;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
@@ -78,15 +78,15 @@ public record ApplyPlan(List<PlanStep> steps) {
             Instant now) {
         var errors = new ArrayList<InventoryError>();
         var steps = new ArrayList<PlanStep>();
-        var tenants = tenants(current);
-        var nodes = new TreeSet<>(tenants.keySet());
+        var instancesByAddress = instancesByAddress(current);
+        var nodes = new TreeSet<>(instancesByAddress.keySet());
         inventory.clusters().values().stream()
                 .flatMap(declared -> declared.spec().instances().stream())
                 .forEach(instance -> nodes.add(instance.address()));
         inventory.clusters().forEach((name, declared) -> {
             var state = current.getOrDefault(name, ClusterState.unknown(name));
             var contradictions = new Contradictions(inventory.file(), errors);
-            contradictions.check(declared.spec(), state, tenants, running);
+            contradictions.check(declared.spec(), state, instancesByAddress, running);
             contradictions.checkMode(declared, state);
             DeclarationSize.excess(declared).ifPresent(rule -> contradictions.add(name.value(), "", rule));
             contradictions.checkUpstream(declared, state, nodes);
@@ -96,9 +96,9 @@ public record ApplyPlan(List<PlanStep> steps) {
                     .forEach(rule -> contradictions.add(name.value(), "", rule));
             declared.spec()
                     .settings()
-                    .inside()
+                    .databaseSettings()
                     .upstream()
-                    .flatMap(upstream -> Optional.ofNullable(tenants.get(upstream.address())))
+                    .flatMap(upstream -> Optional.ofNullable(instancesByAddress.get(upstream.address())))
                     .flatMap(copied -> Optional.ofNullable(current.get(copied.cluster())))
                     .ifPresent(copied -> contradictions.checkReplicator(declared.spec(), copied));
             SynchronousReads.staleServices(declared.spec().settings(), ChangedDefaults.members(declared, state))
@@ -110,9 +110,9 @@ public record ApplyPlan(List<PlanStep> steps) {
         return errors.isEmpty() ? new Outcome.Planned(new ApplyPlan(steps)) : new Outcome.Contradicted(errors);
     }
 
-    private static SortedMap<NodeAddress, InstanceId> tenants(Map<ClusterName, ClusterState> current) {
+    private static SortedMap<NodeAddress, InstanceId> instancesByAddress(Map<ClusterName, ClusterState> current) {
         return current.values().stream()
-                .filter(Declarations::isThere)
+                .filter(Declarations::exists)
                 .flatMap(state -> state.instances().values().stream())
                 .map(InstanceState::spec)
                 .collect(Collectors.toMap(InstanceSpec::address, InstanceSpec::id, (a, b) -> a, TreeMap::new));
@@ -120,30 +120,30 @@ public record ApplyPlan(List<PlanStep> steps) {
 
     private static List<PlanStep> steps(
             ClusterSpec declared, ClusterState state, Map<InstanceId, ParameterReport> running, Instant now) {
-        if (!Declarations.isThere(state)) {
+        if (!Declarations.exists(state)) {
             return List.of(new RegisterCluster(declared));
         }
         var steps = new ArrayList<PlanStep>();
-        var settings = declared.settings().asDated(state.settings(), now);
+        var settings = declared.settings().keepingDatesOf(state.settings(), now);
         var differences = SettingDifference.between(state.settings(), settings);
         if (!differences.isEmpty()) {
             steps.add(new ChangeSettings(declared.name(), differences));
         }
-        if (settings.inside().upstream().isEmpty()) {
+        if (settings.databaseSettings().upstream().isEmpty()) {
             state.upstream().ifPresent(from -> steps.add(new PlanStep.Promote(declared.name(), from)));
         }
         var next = next(state, declared, settings);
         restart(state, next, running).ifPresent(steps::add);
-        settings.inside().farewells().stream()
-                .filter(farewell -> farewell.since().isEmpty())
-                .forEach(farewell -> steps.add(new Drop(declared.name(), farewell)));
+        settings.databaseSettings().farewells().stream()
+                .filter(drop -> drop.since().isEmpty())
+                .forEach(drop -> steps.add(new Drop(declared.name(), drop)));
         declared.instances().stream()
                 .filter(instance -> state.instance(instance.id()).isEmpty())
                 .forEach(instance -> steps.add(new AddInstance(instance)));
         state.instances()
                 .forEach((id, instance) -> declared.instance(id)
-                        .map(instance.spec()::usedAs)
-                        .filter(other -> !other.isUsedAs(instance.spec()))
+                        .map(instance.spec()::redeclaredAs)
+                        .filter(other -> !other.hasRoleAndTagsOf(instance.spec()))
                         .ifPresent(other -> steps.add(new ChangeInstance(instance.spec(), other))));
         declared.instances()
                 .forEach(instance -> state.instance(instance.id())
@@ -227,7 +227,7 @@ public record ApplyPlan(List<PlanStep> steps) {
         void check(
                 ClusterSpec declared,
                 ClusterState state,
-                SortedMap<NodeAddress, InstanceId> tenants,
+                SortedMap<NodeAddress, InstanceId> instancesByAddress,
                 Map<InstanceId, ParameterReport> running) {
             if (state.lifecycle() == Lifecycle.LEAVING) {
                 add(
@@ -237,17 +237,17 @@ public record ApplyPlan(List<PlanStep> steps) {
                 return;
             }
             for (var instance : declared.instances()) {
-                checkAddress(instance, state, tenants);
-                if (Declarations.isThere(state)
+                checkAddress(instance, state, instancesByAddress);
+                if (Declarations.exists(state)
                         && state.isLedBy(instance.id())
-                        && !instance.role().mayLead()) {
+                        && !instance.role().mayBePromoted()) {
                     add(
                             instance.id().value(),
                             instance.role().name().toLowerCase(Locale.ROOT),
                             "this instance is the current primary, and this role is not eligible for promotion; run matriarch switchover first");
                 }
             }
-            if (Declarations.isThere(state) && state.system().isPresent()) {
+            if (Declarations.exists(state) && state.system().isPresent()) {
                 var substitute = state.instances().keySet().stream()
                         .flatMap(id -> Optional.ofNullable(running.get(id)).stream())
                         .flatMap(parameters -> parameters.substitute().stream())
@@ -257,12 +257,12 @@ public record ApplyPlan(List<PlanStep> steps) {
         }
 
         void checkUpstream(DeclaredCluster declared, ClusterState state, Set<NodeAddress> nodes) {
-            var upstream = declared.spec().settings().inside().upstream();
+            var upstream = declared.spec().settings().databaseSettings().upstream();
             var path = declared.spec().name() + ".pg_upstream";
             if (upstream.isEmpty()) {
                 return;
             }
-            if (Declarations.isThere(state)
+            if (Declarations.exists(state)
                     && !state.isStandby()
                     && state.leader().isPresent()) {
                 add(
@@ -271,7 +271,7 @@ public record ApplyPlan(List<PlanStep> steps) {
                         "an existing cluster cannot become a standby cluster; take pg_upstream out. To replace its data by a copy, and lose every row that only it has, run `matriarch remove %s --delete-data` first"
                                 .formatted(state.name()));
             } else if (!upstream.equals(state.upstream())
-                    && declared.systemPasswords().size() < OwnPasswords.KEYS.size()
+                    && declared.systemPasswords().size() < SystemPasswordReader.KEYS.size()
                     && !nodes.contains(upstream.get().address())) {
                 add(
                         path,
@@ -282,8 +282,8 @@ public record ApplyPlan(List<PlanStep> steps) {
 
         /** A standby cluster gets its roles from its upstream. */
         void checkReplicator(ClusterSpec copy, ClusterState copied) {
-            var present = copied.settings().inside().replicationRole();
-            var declared = copy.settings().inside().replicationRole();
+            var present = copied.settings().databaseSettings().replicationRole();
+            var declared = copy.settings().databaseSettings().replicationRole();
             if (!declared.equals(present)) {
                 add(
                         "%s.%s".formatted(copy.name(), ReplicationRole.KEY),
@@ -293,8 +293,8 @@ public record ApplyPlan(List<PlanStep> steps) {
         }
 
         private void checkAddress(
-                InstanceSpec declared, ClusterState state, SortedMap<NodeAddress, InstanceId> tenants) {
-            var present = Declarations.isThere(state)
+                InstanceSpec declared, ClusterState state, SortedMap<NodeAddress, InstanceId> instancesByAddress) {
+            var present = Declarations.exists(state)
                     ? state.instance(declared.id())
                             .map(instance -> instance.spec().address())
                     : Optional.<NodeAddress>empty();
@@ -311,9 +311,9 @@ public record ApplyPlan(List<PlanStep> steps) {
                                                                     .isEmpty()
                                                             ? "remove it first"
                                                             : "so correct DNS, set ansible_host to that address, or remove it first")));
-            var tenant = tenants.get(declared.address());
-            if (tenant != null && !tenant.equals(declared.id()) && !present.equals(Optional.of(declared.address()))) {
-                add(declared.id().value(), declared.address().value(), "this host already runs %s".formatted(tenant));
+            var occupant = instancesByAddress.get(declared.address());
+            if (occupant != null && !occupant.equals(declared.id()) && !present.equals(Optional.of(declared.address()))) {
+                add(declared.id().value(), declared.address().value(), "this host already runs %s".formatted(occupant));
             }
         }
 
@@ -339,7 +339,7 @@ public record ApplyPlan(List<PlanStep> steps) {
 
         void checkMode(DeclaredCluster declared, ClusterState state) {
             declared.variables().values().stream()
-                    .filter(_ -> !Declarations.isThere(state)
+                    .filter(_ -> !Declarations.exists(state)
                             && new DefaultParameters(declared.spec().settings()).apply())
                     .flatMap(variables -> Stream.ofNullable(variables.get("pg_mode")))
                     .filter(mode -> !IgnoredKeys.isHarmless("pg_mode", mode))

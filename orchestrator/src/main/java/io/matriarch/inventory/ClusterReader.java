@@ -41,11 +41,11 @@ import java.util.stream.Collectors;
 /** Groups PostgreSQL hosts into clusters, and checks the settings on which a cluster's hosts must agree. */
 final class ClusterReader {
 
-    private static final int MOST_INSTANCES = 1_000;
+    private static final int MAX_INSTANCES = 1_000;
 
     private final TypedReader reader;
     private final SettingsReader settings;
-    private final OwnSettingsReader own;
+    private final InstanceSettingsReader own;
     private final HostLookup lookup;
 
     /**
@@ -55,7 +55,7 @@ final class ClusterReader {
         this.reader = reader;
         this.lookup = lookup;
         settings = new SettingsReader(reader, infra);
-        own = new OwnSettingsReader(settings, reader.findings());
+        own = new InstanceSettingsReader(settings, reader.findings());
     }
 
     /** The result is valid only if the findings have no errors. */
@@ -64,26 +64,26 @@ final class ClusterReader {
         var addresses = new TreeMap<String, Value>();
         // First, so that an access rule with the name of one of these hosts gets the host's one address.
         var nodes = hosts.stream()
-                .map(host -> Identity.isClaimedBy(host)
+                .map(host -> Identity.isPostgresHost(host)
                         ? reader.addresses().resolved(host.name(), host.host(), Identity.ADDRESS_RULE)
                         : host.host())
                 .collect(Collectors.toCollection(TreeSet::new));
-        var virtualAddresses = new VirtualAddresses(reader.findings(), nodes);
+        var virtualIps = new VirtualIps(reader.findings(), nodes);
         for (var host : hosts) {
-            if (!Identity.isClaimedBy(host)) {
+            if (!Identity.isPostgresHost(host)) {
                 continue;
             }
             var identity = Identity.of(host, graph, reader);
-            LaterKeys.check(host, reader);
-            var around = settings.read(host).settings().around();
+            UnsupportedKeys.check(host, reader);
+            var sidecars = settings.read(host).settings().sidecars();
             identity.cluster()
-                    .ifPresent(cluster -> around.virtualAddress()
-                            .ifPresent(declared -> virtualAddresses.add(cluster, host, declared)));
+                    .ifPresent(cluster -> sidecars.virtualAddress()
+                            .ifPresent(declared -> virtualIps.add(cluster, host, declared)));
             identity.address().ifPresent(address -> {
-                refuseSecondSpelling(host, address, addresses);
-                around.listen()
+                refuseDuplicateAddress(host, address, addresses);
+                sidecars.listen()
                         .filter(declared -> !declared.reaches(address))
-                        .ifPresent(_ -> refuseToBeAlone(host, address));
+                        .ifPresent(_ -> refuseUnreachableListen(host, address));
             });
             // Also collected under an invalid cluster name, so that the cluster's other errors are reported too.
             identity.cluster()
@@ -98,7 +98,7 @@ final class ClusterReader {
         return SitePairs.joined(UpstreamReader.admitted(clusters), reader.findings());
     }
 
-    private void refuseToBeAlone(HostVariables host, NodeAddress address) {
+    private void refuseUnreachableListen(HostVariables host, NodeAddress address) {
         reader.findings()
                 .error(
                         host.get("pg_listen").orElse(host.where()),
@@ -106,7 +106,7 @@ final class ClusterReader {
                                 .formatted(address));
     }
 
-    private void refuseSecondSpelling(HostVariables host, NodeAddress address, Map<String, Value> seen) {
+    private void refuseDuplicateAddress(HostVariables host, NodeAddress address, Map<String, Value> seen) {
         var before = seen.putIfAbsent(InetAddress.ofLiteral(address.value()).getHostAddress(), host.where());
         if (before != null) {
             reader.findings()
@@ -119,11 +119,11 @@ final class ClusterReader {
     }
 
     private Optional<DeclaredCluster> cluster(String name, List<Identity> members) {
-        if (members.size() > MOST_INSTANCES) {
+        if (members.size() > MAX_INSTANCES) {
             throw new ReadingBudget.Exceeded("a cluster may have at most %d instances; %s has %d"
-                    .formatted(MOST_INSTANCES, name, members.size()));
+                    .formatted(MAX_INSTANCES, name, members.size()));
         }
-        refuseSecondSeq(name, members);
+        refuseDuplicateSeq(name, members);
         var primary = primary(name, members);
         var tags = new TreeMap<String, Optional<InstanceTags>>();
         members.forEach(member -> tags.put(
@@ -137,7 +137,7 @@ final class ClusterReader {
         var upstreams = new UpstreamReader(reader);
         var upstream = primary.flatMap(leader -> upstreams.read(
                 leader, members, settings.read(leader.host()).settings().port()));
-        var ownPasswords = primary.map(leader -> new OwnPasswords(reader).of(leader.host()));
+        var ownPasswords = primary.map(leader -> new SystemPasswordReader(reader).of(leader.host()));
         var ldap = primary.map(leader -> new LdapPassword(reader, leader.host()));
         if (primary.isEmpty() || reader.findings().anyErrors()) {
             primary.ifPresent(leader -> new RestLogin(reader).readPassword(leader.host()));
@@ -165,7 +165,7 @@ final class ClusterReader {
                         + shared.parameters().size());
         var spec = new ClusterSpec(
                 cluster,
-                upstream.map(from -> shared.withInterior(shared.inside().from(from)))
+                upstream.map(from -> shared.withInterior(shared.databaseSettings().from(from)))
                         .orElse(shared),
                 instances);
         var passwords = new TreeMap<>(declared.passwords());
@@ -187,7 +187,7 @@ final class ClusterReader {
     /** The durability mode depends on the members, so what depends on the mode is checked last. */
     private DeclaredCluster withDefaults(DeclaredCluster read, Identity primary, List<Identity> members) {
         var state = lookup.stateOf(read.spec().name());
-        var isAdopted = lookup.purpose() == HostLookup.Purpose.ADOPT && !Declarations.isThere(state);
+        var isAdopted = lookup.purpose() == HostLookup.Purpose.ADOPT && !Declarations.exists(state);
         var cluster = isAdopted ? ChangedDefaults.asFound(read, state) : ChangedDefaults.applied(read, state);
         var spec = cluster.spec();
         if (spec.settings().rpoBytes() != 0 && ChangedDefaults.isDeclared(ChangedDefaults.DURABILITY, read, state)) {
@@ -198,7 +198,7 @@ final class ClusterReader {
         return cluster;
     }
 
-    private void refuseSecondSeq(String name, List<Identity> members) {
+    private void refuseDuplicateSeq(String name, List<Identity> members) {
         var seen = new TreeMap<Integer, Identity>();
         for (var member : members) {
             member.seq().ifPresent(seq -> {

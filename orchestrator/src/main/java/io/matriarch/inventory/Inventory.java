@@ -38,7 +38,7 @@ public record Inventory(
     /** Applies the defaults that depend on whether a cluster is among {@code current}. */
     public Inventory withDefaults(Map<ClusterName, ClusterState> current) {
         return PoolNotices.added(
-                TlsDefaults.decided(UnsaidBackups.decided(SitePairs.inForce(this, current), current), current),
+                TlsDefaults.decided(DefaultBackups.decided(SitePairs.inForce(this, current), current), current),
                 current);
     }
 }

@@ -81,11 +81,11 @@ public final class InventoryParser {
                 var findings = new Findings(file);
                 var addresses = new HostAddresses(findings, answers);
                 var reading = read(file, root, new TypedReader(findings, files, secrets, addresses), lookup);
-                if (addresses.unasked().isEmpty()) {
+                if (addresses.unresolved().isEmpty()) {
                     return reading;
                 }
-                var found = lookup.resolver().apply(addresses.unasked());
-                addresses.unasked().forEach(name -> answers.put(name, found.getOrDefault(name, List.of())));
+                var found = lookup.resolver().apply(addresses.unresolved());
+                addresses.unresolved().forEach(name -> answers.put(name, found.getOrDefault(name, List.of())));
             }
         } catch (ReadingBudget.Exceeded exceeded) {
             return new Refused(List.of(new InventoryError(file, "", 0, "", String.valueOf(exceeded.getMessage()))));
@@ -124,7 +124,7 @@ public final class InventoryParser {
                 cluster.spec()
                         .settings()
                         .withEtcdEndpoints(addresses.etcdOf(name, etcd))
-                        .withPeriphery(cluster.spec().settings().around().withNames(names))));
+                        .withPeriphery(cluster.spec().settings().sidecars().withNames(names))));
         placed.replaceAll((_, cluster) -> addresses.recordedIn(cluster));
         return placed;
     }

@@ -4,7 +4,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.spec.Farewell;
+import io.matriarch.protocol.spec.PendingDrop;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.UpstreamSpec;
@@ -43,13 +43,13 @@ public sealed interface PlanStep {
                 "%s: PROMOTE the standby cluster: it starts accepting writes and stops replicating from %s"
                         .formatted(s.cluster(), s.from());
             case Drop s ->
-                switch (s.farewell().kind()) {
+                switch (s.drop().kind()) {
                     case DATABASE ->
                         "%s: DROP database %s with all its data, and terminate its sessions"
-                                .formatted(s.cluster(), s.farewell().name());
+                                .formatted(s.cluster(), s.drop().name());
                     case ROLE ->
                         "%s: DROP role %s and terminate its sessions; its objects are reassigned to postgres"
-                                .formatted(s.cluster(), s.farewell().name());
+                                .formatted(s.cluster(), s.drop().name());
                 };
             case Restart s ->
                 "%s: rolling restart %s %s: %s"
@@ -123,7 +123,7 @@ public sealed interface PlanStep {
     record TakeDefault(ClusterName cluster, String what) implements PlanStep {}
 
     /** Drops a role or database that is declared absent, if it exists. */
-    record Drop(ClusterName cluster, Farewell farewell) implements PlanStep {}
+    record Drop(ClusterName cluster, PendingDrop drop) implements PlanStep {}
 
     /** Promotes a standby cluster. */
     record Promote(ClusterName cluster, UpstreamSpec from) implements PlanStep {}

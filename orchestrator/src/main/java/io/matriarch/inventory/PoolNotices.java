@@ -19,7 +19,7 @@ final class PoolNotices {
     static Inventory added(Inventory inventory, Map<ClusterName, ClusterState> current) {
         var notices = new ArrayList<>(inventory.notices());
         inventory.clusters().forEach((name, declared) -> {
-            var existing = Optional.ofNullable(current.get(name)).filter(Declarations::isThere);
+            var existing = Optional.ofNullable(current.get(name)).filter(Declarations::exists);
             var settings = declared.spec().settings();
             PoolLimits.of(settings)
                     .filter(PoolLimits::isInForce)

@@ -3,7 +3,7 @@ package io.matriarch.inventory;
 import io.matriarch.inventory.internal.variable.HostVariables;
 import io.matriarch.inventory.internal.variable.TypedReader;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.PoolerSpec;
 import java.util.List;
 
@@ -23,7 +23,7 @@ final class ReplicationRole {
         return host.get(KEY)
                 .filter(value -> !TypedReader.isNull(value))
                 .flatMap(value -> reader.named(value, RULE, ReplicationRole::named))
-                .orElse(Interior.USUAL_REPLICATOR);
+                .orElse(DatabaseSettings.DEFAULT_REPLICATOR);
     }
 
     private static RoleName named(String text) {

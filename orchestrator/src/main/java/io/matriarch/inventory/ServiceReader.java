@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Reads {@code pg_default_services} and {@code pg_services}. */
 final class ServiceReader {
 
-    static final List<String> ACTED_ON = List.of(
+    static final List<String> SUPPORTED = List.of(
             "name", "port", "ip", "dest", "check", "selector", "backup", "maxconn", "balance", "options", "allow");
 
     private static final String SUFFIX_RULE =
@@ -34,9 +34,9 @@ final class ServiceReader {
      *
      * @param postgres PostgreSQL's port
      * @param pooler PgBouncer's port; if absent, PostgreSQL's is used
-     * @param usual the port for {@code dest: default}
+     * @param byDefault the port for {@code dest: default}
      */
-    record Destinations(int postgres, Optional<Integer> pooler, int usual) {}
+    record Destinations(int postgres, Optional<Integer> pooler, int byDefault) {}
 
     ServiceReader(TypedReader reader, Destinations destinations) {
         this.reader = reader;
@@ -46,11 +46,11 @@ final class ServiceReader {
     /** The four standard services. */
     static List<ServiceSpec> defaults(Destinations destinations) {
         return List.of(
-                service("primary", 5433, destinations.usual(), "/primary", ServiceSpec.ALL, Optional.empty()),
+                service("primary", 5433, destinations.byDefault(), "/primary", ServiceSpec.ALL, Optional.empty()),
                 service(
                         "replica",
                         5434,
-                        destinations.usual(),
+                        destinations.byDefault(),
                         "/read-only",
                         ServiceSpec.ALL,
                         Optional.of("[? pg_role == `primary` || pg_role == `offline` ]")),
@@ -74,7 +74,7 @@ final class ServiceReader {
                 check,
                 selector,
                 backup,
-                ServiceSpec.USUAL_CONNECTIONS,
+                ServiceSpec.DEFAULT_MAX_CONNECTIONS,
                 "roundrobin",
                 Optional.empty());
     }
@@ -106,7 +106,7 @@ final class ServiceReader {
     private List<ServiceSpec> list(Value value, String key) {
         var services = new ArrayList<ServiceSpec>();
         for (var item : reader.list(value, key + " must be a list of services")) {
-            RecordFields.of(reader, item, key, ACTED_ON, List.of())
+            RecordFields.of(reader, item, key, SUPPORTED, List.of())
                     .flatMap(this::service)
                     .ifPresent(services::add);
         }
@@ -129,7 +129,7 @@ final class ServiceReader {
                 name.get(),
                 fields.get("ip").flatMap(this::address),
                 port.get(),
-                fields.get("dest").flatMap(this::destination).orElse(destinations.usual()),
+                fields.get("dest").flatMap(this::destination).orElse(destinations.byDefault()),
                 fields.get("check").flatMap(this::check).orElse("/"),
                 selector.get(),
                 fields.get("backup").flatMap(this::expression),
@@ -137,7 +137,7 @@ final class ServiceReader {
                         .flatMap(at -> reader.integer(
                                 at, 1, 1_000_000, "maxconn must be a number of connections from 1 to 1000000"))
                         .map(Math::toIntExact)
-                        .orElse(ServiceSpec.USUAL_CONNECTIONS),
+                        .orElse(ServiceSpec.DEFAULT_MAX_CONNECTIONS),
                 fields.get("balance").flatMap(this::balance).orElse("roundrobin"),
                 fields.get("options").flatMap(this::options),
                 fields.get("allow").filter(at -> !TypedReader.isNull(at)).map(this::networks)));
@@ -169,7 +169,7 @@ final class ServiceReader {
 
     private Optional<Integer> destination(Value at) {
         return switch (at.text().orElse("")) {
-            case "default" -> Optional.of(destinations.usual());
+            case "default" -> Optional.of(destinations.byDefault());
             case "postgres" -> Optional.of(destinations.postgres());
             case "pgbouncer" -> Optional.of(destinations.pooler().orElse(destinations.postgres()));
             default -> reader.integer(at, 1, 65_535, DESTINATION_RULE).map(Math::toIntExact);

@@ -12,10 +12,10 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
 import io.matriarch.protocol.spec.DrillSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.RoleSpec;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.spec.VirtualIpSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,25 +78,25 @@ public record SettingDifference(String field, String present, String declared) {
         parameters(present, declared, differences);
         roles(present, declared, differences);
         databases(present, declared, differences);
-        services(present.around(), declared.around(), differences);
-        backups(present.around().backups(), declared.around().backups(), differences);
-        if (!present.inside().privileges().equals(declared.inside().privileges())) {
+        services(present.sidecars(), declared.sidecars(), differences);
+        backups(present.sidecars().backups(), declared.sidecars().backups(), differences);
+        if (!present.databaseSettings().privileges().equals(declared.databaseSettings().privileges())) {
             differences.add(new SettingDifference("pg_default_privileges", "declared", "declared"));
         }
-        if (!present.inside().access().equals(declared.inside().access())) {
+        if (!present.databaseSettings().access().equals(declared.databaseSettings().access())) {
             differences.add(new SettingDifference("pg_hba_rules", "declared", "declared"));
         }
-        pooled(present.around().pooler(), declared.around().pooler(), differences);
+        pooled(present.sidecars().pooler(), declared.sidecars().pooler(), differences);
         compare(
                 "pgb_hba_rules",
-                present.around().pooler().flatMap(PoolerSpec::access),
-                declared.around().pooler().flatMap(PoolerSpec::access),
+                present.sidecars().pooler().flatMap(PoolerSpec::access),
+                declared.sidecars().pooler().flatMap(PoolerSpec::access),
                 _ -> "declared",
                 differences);
         compare(
                 "pg_vip_address",
-                present.around().virtualAddress(),
-                declared.around().virtualAddress(),
+                present.sidecars().virtualAddress(),
+                declared.sidecars().virtualAddress(),
                 SettingDifference::shown,
                 differences);
         return List.copyOf(differences);
@@ -134,7 +134,7 @@ public record SettingDifference(String field, String present, String declared) {
                 compare("pg_databases." + name, a.database(name), b.database(name), database -> "declared", into));
     }
 
-    private static void services(Periphery a, Periphery b, List<SettingDifference> into) {
+    private static void services(SidecarSettings a, SidecarSettings b, List<SettingDifference> into) {
         var names = new TreeSet<String>();
         a.services().forEach(service -> names.add(service.suffix()));
         b.services().forEach(service -> names.add(service.suffix()));
@@ -198,7 +198,7 @@ public record SettingDifference(String field, String present, String declared) {
                                 .collect(Collectors.joining()));
     }
 
-    private static String shown(VirtualAddressSpec address) {
+    private static String shown(VirtualIpSpec address) {
         return address.withPrefix()
                 + address.networkInterface().map(" on %s"::formatted).orElse("");
     }

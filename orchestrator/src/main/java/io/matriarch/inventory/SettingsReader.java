@@ -3,7 +3,7 @@ package io.matriarch.inventory;
 import io.matriarch.failover.internal.FailoverDelay;
 import io.matriarch.inventory.internal.backup.BackupReader;
 import io.matriarch.inventory.internal.backup.DeclaredBackups;
-import io.matriarch.inventory.internal.backup.OriginReader;
+import io.matriarch.inventory.internal.backup.PitrReader;
 import io.matriarch.inventory.internal.catalog.DatabaseReader;
 import io.matriarch.inventory.internal.catalog.DatabaseReader.Databases;
 import io.matriarch.inventory.internal.catalog.KnownAccount;
@@ -22,7 +22,7 @@ import io.matriarch.protocol.agent.BackupSecrets;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.TuningSpec;
@@ -114,14 +114,14 @@ final class SettingsReader {
         int port = InventoryKeys.PORT.of(host, reader);
         int restPort = InventoryKeys.REST_PORT.of(host, reader);
         var backups = new BackupReader(reader).read(host);
-        var periphery = new PeripheryReader(reader)
+        var sidecars = new SidecarReader(reader)
                 .read(host, port, roles.pooled(), databases.pooled())
                 .withAccessToPooler(new AccessReader(reader, infra, host).ofPooler())
                 .withBackups(backups.map(DeclaredBackups::spec));
-        OpenPorts.refuseShared(reader, host, port, restPort, periphery);
+        PortConflicts.refuseShared(reader, host, port, restPort, sidecars);
         var tuning = new TuningReader(reader).read(host);
-        var interior = interior(host, roles, databases).with(tuning);
-        if (interior.origin().isPresent() && backups.isEmpty()) {
+        var databaseSettings = databaseSettings(host, roles, databases).with(tuning);
+        if (databaseSettings.origin().isPresent() && backups.isEmpty()) {
             reader.findings()
                     .error(
                             host.get("pg_pitr").orElse(host.where()),
@@ -142,8 +142,8 @@ final class SettingsReader {
                         roles.roles(),
                         databases.databases(),
                         List.of(),
-                        Optional.of(periphery),
-                        Optional.of(interior),
+                        Optional.of(sidecars),
+                        Optional.of(databaseSettings),
                         InventoryKeys.SAFEGUARD.of(host, reader),
                         Optional.empty()),
                 roles.passwords(),
@@ -151,18 +151,18 @@ final class SettingsReader {
                 databases.baselines());
     }
 
-    private Interior interior(HostVariables host, RoleReader.Roles roles, Databases databases) {
+    private DatabaseSettings databaseSettings(HostVariables host, RoleReader.Roles roles, Databases databases) {
         var usesGroups =
                 host.get(NamedSetting.DEFAULTS.key()).flatMap(Value::text).equals(Optional.of("pigsty"))
                         || roles.roles().stream().anyMatch(PrivilegeReader::isInGroup);
-        return new Interior(
+        return new DatabaseSettings(
                         new PrivilegeReader(reader, roles.names()).read(host.get("pg_default_privileges"), usesGroups),
                         Stream.concat(databases.dropped().stream(), roles.dropped().stream())
                                 .toList(),
                         Optional.of(new AccessReader(reader, infra, host).ofPostgres())
                                 .filter(some -> !some.equals(AccessSpec.NONE)),
-                        new OriginReader(reader).read(host))
-                .streamingAs(ReplicationRole.read(host, reader));
+                        new PitrReader(reader).read(host))
+                .withReplicationRole(ReplicationRole.read(host, reader));
     }
 
     private RoleReader.Roles roles(HostVariables host) {
@@ -183,7 +183,7 @@ final class SettingsReader {
                 any -> new DatabaseReader(
                                 reader,
                                 roles.names(),
-                                guests(host, roles),
+                                alwaysAdmitted(host, roles),
                                 roles.pooled().stream()
                                         .map(PooledUser::name)
                                         .filter(name -> !roles.isHashed(name))
@@ -192,7 +192,7 @@ final class SettingsReader {
                         .read(host.get("pg_databases")));
     }
 
-    private static List<RoleName> guests(HostVariables host, RoleReader.Roles roles) {
+    private static List<RoleName> alwaysAdmitted(HostVariables host, RoleReader.Roles roles) {
         var names = KnownAccount.names(host);
         return roles.names().stream()
                 .filter(role -> names.contains(role.value()))

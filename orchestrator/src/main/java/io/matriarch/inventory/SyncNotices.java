@@ -29,7 +29,7 @@ final class SyncNotices {
         if (quorum
                 && policy.nodeCount().isEmpty()
                 && instances.stream()
-                        .anyMatch(instance -> instance.patroni().syncPriority() > PatroniTags.USUAL_PRIORITY)) {
+                        .anyMatch(instance -> instance.patroni().syncPriority() > PatroniTags.DEFAULT_PRIORITY)) {
             notice.accept("sync_priority", "above 1 has no effect without pg_sync_node_count");
         }
         if (!quorum) {
@@ -47,7 +47,7 @@ final class SyncNotices {
             notice.accept(NamedSetting.SYNC_STRICT.key(), "has no effect with pg_cross_zone_sync: require; use prefer");
         }
         var standbys = instances.stream()
-                .filter(InstanceSpec::mayLead)
+                .filter(InstanceSpec::mayBePromoted)
                 .mapToLong(leader -> instances.stream()
                         .filter(standby -> maySynchronize(settings, leader, standby))
                         .count())
@@ -63,7 +63,7 @@ final class SyncNotices {
 
     private static boolean maySynchronize(ClusterSettings settings, InstanceSpec primary, InstanceSpec standby) {
         return !standby.equals(primary)
-                && standby.mayAcknowledge()
+                && standby.mayBeSynchronous()
                 && standby.patroni().replicatefrom().orElse(primary.id()).equals(primary.id())
                 && (ZonePolicy.of(settings).sync() == CrossZoneSync.OFF
                         || !standby.zone().equals(primary.zone()));

@@ -31,7 +31,7 @@ public final class TlsDefaults {
         var clusters = new TreeMap<ClusterName, DeclaredCluster>();
         var notices = new ArrayList<>(inventory.notices());
         inventory.clusters().forEach((name, declared) -> {
-            var present = Optional.ofNullable(current.get(name)).filter(Declarations::isThere);
+            var present = Optional.ofNullable(current.get(name)).filter(Declarations::exists);
             var settings = declared.spec().settings();
             var tls = settings.value(NamedSetting.TLS)
                     .or(() -> present.map(state -> state.settings().usesTls()))
@@ -67,9 +67,9 @@ public final class TlsDefaults {
     }
 
     private static ClusterSettings withPlainPooler(ClusterSettings settings) {
-        var around = settings.around();
-        return settings.withPeriphery(around.withPooler(
-                around.pooler().map(pooler -> pooler.withEncryption(Optional.of(Encryption.DISABLED)))));
+        var sidecars = settings.sidecars();
+        return settings.withPeriphery(sidecars.withPooler(
+                sidecars.pooler().map(pooler -> pooler.withEncryption(Optional.of(Encryption.DISABLED)))));
     }
 
     /** The user's own settings that leave a connection unencrypted or unverified. */
@@ -90,7 +90,7 @@ public final class TlsDefaults {
                                 "pg_parameters",
                                 "ssl_cert_file replaces the issued certificate, so replication from that server is encrypted but not verified"),
                         notice(
-                                spec.settings().around().pooler().isPresent() && isPoolerPlain(cluster),
+                                spec.settings().sidecars().pooler().isPresent() && isPoolerPlain(cluster),
                                 spec.name(),
                                 POOLER,
                                 "PgBouncer offers no TLS; remove %s: disable to use TLS through the pooled services"

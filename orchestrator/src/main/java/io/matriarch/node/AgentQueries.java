@@ -3,18 +3,18 @@ package io.matriarch.node;
 import io.matriarch.node.NodeConnector.Link;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import java.util.Optional;
 
 /** Sends queries to one agent, and matches its answers to the callers that wait. */
 final class AgentQueries {
 
-    private final Questions<DriftReport> drifts =
-            new Questions<>(DriftReport.unknown("the leader's agent is unreachable"));
-    private final Questions<Reconnection> reconnections =
-            new Questions<>(Reconnection.unknown("its agent is unreachable"));
-    private final Questions<Catalog> catalogs = new Questions<>(Catalog.unknown("its agent is unreachable"));
+    private final PendingAnswers<DriftReport> drifts =
+            new PendingAnswers<>(DriftReport.unknown("the leader's agent is unreachable"));
+    private final PendingAnswers<Reconnection> reconnections =
+            new PendingAnswers<>(Reconnection.unknown("its agent is unreachable"));
+    private final PendingAnswers<BackupCatalog> catalogs = new PendingAnswers<>(BackupCatalog.unknown("its agent is unreachable"));
 
     void send(NodeCommand.Query query, Link link) {
         link.send(
@@ -45,14 +45,14 @@ final class AgentQueries {
         reconnections.answer(number, reconnection);
     }
 
-    void answer(long number, Catalog catalog) {
+    void answer(long number, BackupCatalog catalog) {
         catalogs.answer(number, catalog);
     }
 
     /** Answers all waiting callers that the agent is unreachable. */
     void abort() {
-        drifts.giveUp();
-        catalogs.giveUp();
-        reconnections.giveUp();
+        drifts.abort();
+        catalogs.abort();
+        reconnections.abort();
     }
 }

@@ -6,11 +6,11 @@ import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +34,7 @@ public sealed interface NodeCommand
     record Withdraw() implements NodeCommand {}
 
     /** A task to run once. It is sent again after each attachment until a report has its outcome. */
-    record Perform(OperationId operation, Epoch epoch, ToAgent.Work work, Optional<Restoration> restoration)
+    record Perform(OperationId operation, Epoch epoch, ToAgent.Work work, Optional<RestoreSpec> restoration)
             implements NodeCommand {}
 
     /** Settings, members, timings or passwords have changed. */
@@ -55,7 +55,7 @@ public sealed interface NodeCommand
     }
 
     /** Asks what the host's backup repositories hold. */
-    record ReadCatalog(boolean archivesFirst, ActorRef<Catalog> replyTo, Optional<RestoreQuery> query)
+    record ReadCatalog(boolean archivesFirst, ActorRef<BackupCatalog> replyTo, Optional<RestoreQuery> query)
             implements Query {}
 
     /** Has PgBouncer renew its server connections. */
@@ -65,7 +65,7 @@ public sealed interface NodeCommand
     record Relay(ToAgent message) implements NodeCommand {}
 
     /**
-     * Kills the agent and PostgreSQL; answered by {@link NodeNews.FenceEnded}. The assignment and the tasks are dropped,
+     * Kills the agent and PostgreSQL; answered by {@link NodeEvent.FenceEnded}. The assignment and the tasks are dropped,
      * so that nothing starts the old server again. The link is closed meanwhile and reopened afterwards.
      */
     record Fence() implements NodeCommand {}

@@ -19,14 +19,14 @@ public interface NodeConnector {
      * As {@link #open}, for an agent that has been silent. If a signal has stopped it, it is replaced after the
      * timeout.
      */
-    Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener);
+    Link reopen(NodeProfile profile, Duration timeout, Consumer<LinkEvent> listener);
 
     /**
      * Finds out whether the host's kernel answers a TCP handshake.
      *
      * @param listener receives false on a timeout, and nothing if the connector cannot tell
      */
-    void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener);
+    void probe(NodeProfile profile, Duration timeout, Consumer<Boolean> listener);
 
     /**
      * Logs in and kills the agent and all processes of PostgreSQL.

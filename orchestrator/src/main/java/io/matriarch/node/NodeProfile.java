@@ -56,7 +56,7 @@ public record NodeProfile(
      * The login timeout for a fence: {@code usual}, but at most two thirds of the lease TTL. The failover has already
      * waited for the lease, and both have to fit into {@code pg_rto}.
      */
-    public Duration patienceToFence(Duration usual) {
+    public Duration fenceTimeout(Duration usual) {
         var most = lease.ttl().multipliedBy(2).dividedBy(3);
         return usual.compareTo(most) < 0 ? usual : most;
     }

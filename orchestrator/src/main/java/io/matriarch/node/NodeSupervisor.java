@@ -13,7 +13,7 @@ import io.matriarch.node.NodeConnector.Link;
 import io.matriarch.node.NodeConnector.LinkEvent;
 import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.node.internal.LinkInbox;
-import io.matriarch.node.internal.NewsListener;
+import io.matriarch.node.internal.NodeListener;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * passes the agent's messages to the cluster actor. It stores nothing; after a restart the cluster actor sends the
  * orders again.
  *
- * <p>The assignment is also repeated every {@link #SAID_AGAIN}. When a network heals, a message from a closed link can
+ * <p>The assignment is also repeated every {@link #ASSIGNMENT_INTERVAL}. When a network heals, a message from a closed link can
  * arrive after a newer one, and the agent cannot tell them apart. The agent also needs the repetition to regard its
  * assignment as current.
  *
@@ -47,7 +47,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
     /** The messages that a supervisor sends to itself. */
     sealed interface Internal extends NodeCommand {}
 
-    private record LinkSaid(long life, LinkEvent event) implements Internal {}
+    private record FromLink(long life, LinkEvent event) implements Internal {}
 
     /** @param silence the number of the silence in which the probe began */
     private record Probed(long silence, boolean hostAnswers) implements Internal {}
@@ -55,7 +55,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
     /** The deadline for the next report has passed. */
     private record Late(long silence) implements Internal {}
 
-    private record FenceSaid(FenceOutcome outcome) implements Internal {}
+    private record FenceCompleted(FenceOutcome outcome) implements Internal {}
 
     private enum Tick implements Internal {
         /** The agent is still silent: ask it again, and probe its host. */
@@ -88,12 +88,12 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
     }
 
     /** One step of an attachment, such as an upload over a slow line, may take this long without a sign of progress. */
-    private static final Duration CONNECTOR_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration CONNECTOR_TIMEOUT = Duration.ofMinutes(2);
 
     /** Linux gives up on a neighbor that does not answer ARP after 3 s. */
     private static final Duration SLOW_ATTEMPT = Duration.ofSeconds(2);
 
-    private static final Duration SAID_AGAIN = Duration.ofSeconds(15);
+    private static final Duration ASSIGNMENT_INTERVAL = Duration.ofSeconds(15);
 
     /** Not the context's logger, which looks up its class name for each actor. */
     private static final Logger LOG = LoggerFactory.getLogger(NodeSupervisor.class);
@@ -108,7 +108,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
     private final TimerScheduler<NodeCommand> timers;
     private final NodeConnector connector;
     private final RandomGenerator random;
-    private final NewsListener parent;
+    private final NodeListener parent;
     private final PendingOrders orders = new PendingOrders();
     private final AgentQueries queries = new AgentQueries();
 
@@ -139,7 +139,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
             NodeProfile profile,
             NodeConnector connector,
             RandomGenerator random,
-            NewsListener parent) {
+            NodeListener parent) {
         super(context);
         this.timers = timers;
         this.profile = profile;
@@ -156,7 +156,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
      * @param parent is called on the supervisor's thread
      */
     public static Behavior<NodeCommand> reportingTo(
-            NodeProfile profile, NodeConnector connector, RandomGenerator random, NewsListener parent) {
+            NodeProfile profile, NodeConnector connector, RandomGenerator random, NodeListener parent) {
         Map<String, String> mdc = new TreeMap<>();
         mdc.put("cluster", profile.instance().cluster().value());
         mdc.put("node", profile.instance().value());
@@ -166,7 +166,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
                 Behaviors.setup(context -> Behaviors.withTimers(timers -> {
                     var supervisor = new NodeSupervisor(context, timers, profile, connector, random, parent);
                     supervisor.open();
-                    supervisor.sayAgain();
+                    supervisor.repeatAssignment();
                     return supervisor;
                 })));
     }
@@ -200,9 +200,9 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
                             "no report from the agent, and TCP connections to its host time out");
                 }
             }
-            case FenceSaid(var outcome) -> onFenceSaid(outcome);
-            case LinkSaid(var life, var event) -> {
-                if (isOfThisLife(life)) {
+            case FenceCompleted(var outcome) -> onFenceCompleted(outcome);
+            case FromLink(var life, var event) -> {
+                if (isCurrentLink(life)) {
                     onLinkEvent(event);
                     inbox.handled();
                 }
@@ -267,13 +267,13 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
         state = new State.Fencing();
         if (!alreadyFencing) {
             var self = getContext().getSelf();
-            connector.fence(profile, outcome -> self.tell(new FenceSaid(outcome)));
+            connector.fence(profile, outcome -> self.tell(new FenceCompleted(outcome)));
         }
     }
 
-    private void onFenceSaid(FenceOutcome outcome) {
+    private void onFenceCompleted(FenceOutcome outcome) {
         LOG.info("fencing of {} finished: {}", instance(), outcome);
-        parent.accept(new NodeNews.FenceEnded(instance(), outcome));
+        parent.accept(new NodeEvent.FenceEnded(instance(), outcome));
         // The fence has changed what is known of the host, so the next failure is reported again.
         toldDetached = Optional.empty();
         if (state instanceof State.Fencing) {
@@ -286,7 +286,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
             case LinkEvent.Progress(var step) -> {
                 watchConnector();
                 LOG.debug("{}: {}", instance(), step);
-                parent.accept(new NodeNews.Progress(instance(), step));
+                parent.accept(new NodeEvent.Progress(instance(), step));
             }
             case LinkEvent.Attached(var welcome) -> onAttached(welcome);
             case LinkEvent.Received(var message) -> {
@@ -313,7 +313,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
         orders.sendCancellations(link);
         orders.assignment().ifPresent(link::send);
         orders.tasks().forEach(link::send);
-        parent.accept(new NodeNews.Attached(instance()));
+        parent.accept(new NodeEvent.Attached(instance()));
     }
 
     private void onMessage(FromAgent message) {
@@ -322,20 +322,20 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
             case FromAgent.Reported(var report) -> onReport(report);
             case FromAgent.Requested requested -> {
                 var self = getContext().getSelf();
-                parent.accept(new NodeNews.Requested(instance(), requested, reply -> self.tell(new NodeCommand.Relay(reply))));
+                parent.accept(new NodeEvent.Requested(instance(), requested, reply -> self.tell(new NodeCommand.Relay(reply))));
             }
             case FromAgent.StaleEpoch(var offered, var accepted) ->
-                parent.accept(new NodeNews.StaleEpoch(instance(), offered, accepted));
+                parent.accept(new NodeEvent.StaleEpoch(instance(), offered, accepted));
             case FromAgent.AssignmentRequested() ->
                 orders.assignment().ifPresent(this::sendWhenAttached);
-            case FromAgent.Upgrade(var said) -> parent.accept(new NodeNews.Upgrade(instance(), said));
+            case FromAgent.Upgrade(var said) -> parent.accept(new NodeEvent.Upgrade(instance(), said));
             case FromAgent.DriftFound(var question, var drift) -> queries.answer(question, drift);
             case FromAgent.Reconnected(var question, var answer) -> queries.answer(question, answer);
             case FromAgent.CatalogRead(var question, var catalog) -> queries.answer(question, catalog);
             case FromAgent.Rejected(var operation, var reason) -> {
                 LOG.warn("the agent of {} rejected a request: {}", instance(), reason);
                 operation.ifPresent(orders::remove);
-                parent.accept(new NodeNews.Rejected(instance(), operation, reason));
+                parent.accept(new NodeEvent.Rejected(instance(), operation, reason));
             }
         }
     }
@@ -346,7 +346,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
         backoff = Backoff.NONE;
         reported = true;
         report.outcomes().forEach(outcome -> orders.remove(outcome.operation()));
-        parent.accept(new NodeNews.Reported(instance(), report));
+        parent.accept(new NodeEvent.Reported(instance(), report));
     }
 
     private void onLost(Reach reach, String why) {
@@ -366,11 +366,11 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
     private void tellDetached(Reach reach, String why, String next) {
         if (toldDetached.filter(told -> told == reach).isPresent()) {
             LOG.debug("{} is still unreachable: {}", instance(), why);
-            parent.accept(new NodeNews.Progress(instance(), why));
+            parent.accept(new NodeEvent.Progress(instance(), why));
         } else {
             LOG.info("no connection to the agent of {}: {}; {}", instance(), why, next);
             toldDetached = Optional.of(reach);
-            parent.accept(new NodeNews.Detached(instance(), reach, why));
+            parent.accept(new NodeEvent.Detached(instance(), reach, why));
         }
     }
 
@@ -380,13 +380,13 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
             case SILENT ->
                 tellDetached(
                         Reach.AGENT_UNREACHABLE,
-                        "no report from the agent for " + patience().toMillis() + " ms",
+                        "no report from the agent for " + silenceTimeout().toMillis() + " ms",
                         "reconnecting");
             case STALLED ->
-                onLost(Reach.HOST_UNREACHABLE, "the connection attempt has made no progress for " + CONNECTOR_PATIENCE);
+                onLost(Reach.HOST_UNREACHABLE, "the connection attempt has made no progress for " + CONNECTOR_TIMEOUT);
             case UNANSWERED -> hasWaitedForHost = true;
             case REOPEN -> open();
-            case AGAIN -> sayAgain();
+            case AGAIN -> repeatAssignment();
         }
     }
 
@@ -394,7 +394,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
         parent.heartbeatMissed(instance());
         // The new link is opened ahead of time, so that a stopped agent is replaced before the lease of its server
         // expires.
-        var left = patience().minus(silentFor);
+        var left = silenceTimeout().minus(silentFor);
         var untilReopened = left.minus(timings().probe());
         if (!untilReopened.isPositive()) {
             closeLink();
@@ -428,8 +428,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
         LOG.debug("connecting to {} at {}", instance(), profile.address());
         var instance = instance();
         inbox = new LinkInbox(
-                report -> parent.takesHeartbeat(new NodeNews.Reported(instance, report)),
-                event -> self.tell(new LinkSaid(life, event)));
+                report -> parent.takesHeartbeat(new NodeEvent.Reported(instance, report)),
+                event -> self.tell(new FromLink(life, event)));
         var link = opening.apply(profile, inbox);
         state = new State.Connecting(life, link, profile);
         hasWaitedForHost = false;
@@ -457,7 +457,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
     /** All states share one timer, because each waits for only one thing. */
     private void watchConnector() {
         if (state instanceof State.Connecting) {
-            timers.startSingleTimer(HEARTBEAT, Tick.STALLED, CONNECTOR_PATIENCE);
+            timers.startSingleTimer(HEARTBEAT, Tick.STALLED, CONNECTOR_TIMEOUT);
         }
     }
 
@@ -470,7 +470,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
         }
     }
 
-    private boolean isOfThisLife(long life) {
+    private boolean isCurrentLink(long life) {
         return switch (state) {
             case State.Connecting connecting -> connecting.life() == life;
             case State.Attached attached -> attached.life() == life;
@@ -478,8 +478,8 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
         };
     }
 
-    private void sayAgain() {
-        timers.startSingleTimer(AGAIN, Tick.AGAIN, SAID_AGAIN);
+    private void repeatAssignment() {
+        timers.startSingleTimer(AGAIN, Tick.AGAIN, ASSIGNMENT_INTERVAL);
         orders.assignment().ifPresent(this::sendWhenAttached);
     }
 
@@ -501,7 +501,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
      * How long the agent may be silent while its host answers. A primary's agent has less time, because its replacement
      * has to renew the lease.
      */
-    private Duration patience() {
+    private Duration silenceTimeout() {
         if (!reported) {
             return FIRST_REPORT;
         }

@@ -7,7 +7,7 @@ import io.matriarch.lease.EtcdLeaderWatch;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.LeaderWatch;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.lease.internal.ClusterKeyspace;
 import io.matriarch.lease.internal.EtcdConnection;
 import io.matriarch.lease.internal.EtcdFollower;
@@ -194,7 +194,7 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
         }
 
         @Override
-        public <R> void call(LeaseStep<R> step, Duration timeout, Consumer<R> done) {
+        public <R> void call(EtcdStep<R> step, Duration timeout, Consumer<R> done) {
             Consumer<EtcdPool.Use> call = use -> use.caller().call(step, timeout, result -> {
                 use.close();
                 done.accept(result);
@@ -225,13 +225,13 @@ final class ClusterEtcds implements LeaderWatch, EtcdCaller.Source {
         }
     }
 
-    private static <R> R unanswered(LeaseStep<R> step, String why) {
+    private static <R> R unanswered(EtcdStep<R> step, String why) {
         return switch (step) {
-            case LeaseStep.Done<R>(var result) -> result;
-            case LeaseStep.Transact<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
-            case LeaseStep.Grant<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
-            case LeaseStep.KeepAlive<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
-            case LeaseStep.Revoke<R> next -> unanswered(next.then().apply(new EtcdReply.Silence<>(why)), why);
+            case EtcdStep.Done<R>(var result) -> result;
+            case EtcdStep.Transact<R> next -> unanswered(next.then().apply(new EtcdReply.NoAnswer<>(why)), why);
+            case EtcdStep.Grant<R> next -> unanswered(next.then().apply(new EtcdReply.NoAnswer<>(why)), why);
+            case EtcdStep.KeepAlive<R> next -> unanswered(next.then().apply(new EtcdReply.NoAnswer<>(why)), why);
+            case EtcdStep.Revoke<R> next -> unanswered(next.then().apply(new EtcdReply.NoAnswer<>(why)), why);
         };
     }
 

@@ -5,7 +5,7 @@ import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.UnreadableEventException;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -104,22 +104,22 @@ final class OldClusters {
         return answer;
     }
 
-    private static LeaseStep<Finding> readKeys(ClusterState cluster) {
+    private static EtcdStep<Finding> readKeys(ClusterState cluster) {
         var keys = LeaderKeys.of(cluster.settings().namespace(), cluster.name());
         var names = MemberNames.of(cluster.settings());
         var members = cluster.instances().keySet().stream().map(names::nameOf).map(keys::member);
         var reads = Stream.concat(Stream.of(keys.leader()), members)
                 .<EtcdTransaction.Operation>map(EtcdTransaction.Operation.Read::new)
                 .toList();
-        return new LeaseStep.Transact<>(
-                new EtcdTransaction(List.of(), reads, List.of()), reply -> new LeaseStep.Done<>(findingOf(reply)));
+        return new EtcdStep.Transact<>(
+                new EtcdTransaction(List.of(), reads, List.of()), reply -> new EtcdStep.Done<>(findingOf(reply)));
     }
 
     private static Finding findingOf(EtcdReply<EtcdTransaction.Answer> reply) {
         return switch (reply) {
             case EtcdReply.Answer(var answer) ->
                 answer.read().stream().anyMatch(Optional::isPresent) ? new Finding.Running() : new Finding.Stopped();
-            case EtcdReply.Silence(var why) -> new Finding.Unknown("etcd does not answer: " + why);
+            case EtcdReply.NoAnswer(var why) -> new Finding.Unknown("etcd does not answer: " + why);
             case EtcdReply.NoSuchLease(var why) -> new Finding.Unknown(why);
         };
     }

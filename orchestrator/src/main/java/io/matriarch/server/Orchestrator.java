@@ -11,7 +11,7 @@ import akka.remote.RemoteTransportException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.cluster.ClusterGateway;
-import io.matriarch.cluster.Surroundings;
+import io.matriarch.cluster.ClusterDependencies;
 import io.matriarch.cluster.sharding.ShardedClusters;
 import io.matriarch.dcs.internal.EtcdChanges;
 import io.matriarch.dcs.internal.EtcdSettings;
@@ -38,13 +38,13 @@ import io.matriarch.persistence.secret.KeyedFingerprints;
 import io.matriarch.persistence.secret.SecretEncryption;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.RandomIds;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import io.matriarch.runtime.Sleeper;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.runtime.internal.HostAliases;
 import io.matriarch.secret.SharedKeyAgreement;
 import io.matriarch.signpost.OrchestratorTargets;
-import io.matriarch.signpost.SignpostKeeper;
+import io.matriarch.signpost.ServiceDiscovery;
 import io.matriarch.ssh.ConfigurationGuard;
 import io.matriarch.ssh.SshConnector;
 import io.matriarch.ssh.SshHandoverHosts;
@@ -117,7 +117,7 @@ public final class Orchestrator implements AutoCloseable {
         var encryption = SecretEncryption.open(
                 settings.journal(),
                 settings.journal().canBeShared() && !settings.seeds().isEmpty(),
-                SecureChance.system(),
+                SecureRandoms.system(),
                 (old, itsSecrets) ->
                         OldClusters.requireStopped(new JdbcEventLog(old), new EtcdSettings(etcd, itsSecrets), Ticker.system()));
         var journal = keep(encryption.database());
@@ -126,7 +126,7 @@ public final class Orchestrator implements AutoCloseable {
                 Thread.ofVirtual().name("blocking-", 0).factory()));
         var eventLog = new JdbcEventLog(journal.dataSource());
         var secrets = encryption.store();
-        var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureChance.system());
+        var authority = settings.tls().authority(secrets, InstantSource.system().instant(), SecureRandoms.system());
         trustedPem = authority.trustedPem();
         var etcds = new EtcdSettings(etcd, secrets);
         var etcdChanges = new EtcdChanges(etcd, etcds, new RandomIds(), Ticker.system(), Pause.real());
@@ -135,14 +135,14 @@ public final class Orchestrator implements AutoCloseable {
         var connector = keep(new SshConnector(
                 settings.ssh(), settings.installation(), secrets, guard, leaders::declared, Ticker.system()));
         var clustering = keep(Clustering.of(settings, journal));
-        var peerTls = PeerTls.setup(authority, secrets, settings.remoteHost(), SecureChance.system());
+        var peerTls = PeerTls.setup(authority, secrets, settings.remoteHost(), SecureRandoms.system());
         var webhooks = keep(new Webhooks(hooks, journal.dataSource(), InstantSource.system(), Pause.real()));
         var system = startAkka(settings, encryption, clustering, peerTls);
         webhooks.sendFrom(system);
         keep(SharedKeyAgreement.begin(encryption, system, Pause.real()));
         var chance = RandomGenerator.of("L64X128MixRandom");
         var hosts = new SshHandoverHosts(connector, settings.installation());
-        var surroundings = new Surroundings(
+        var dependencies = new ClusterDependencies(
                 connector,
                 leaders,
                 new JdbcJournalHead(journal.dataSource(), blocking),
@@ -152,8 +152,8 @@ public final class Orchestrator implements AutoCloseable {
                 instance -> chance,
                 Optional.of(leaders),
                 new HandoverSteps(hosts, leaders, secrets, blocking));
-        var clusters = ShardedClusters.start(system, surroundings, eventLog::clusters, blocking);
-        var changed = clusters.askingOnlyChanged(eventLog::heads, SignpostKeeper::mayBeOutdated);
+        var clusters = ShardedClusters.start(system, dependencies, eventLog::clusters, blocking);
+        var changed = clusters.askingOnlyChanged(eventLog::heads, ServiceDiscovery::mayBeOutdated);
         var http = await(
                 HttpApi.start(
                         system,
@@ -168,7 +168,7 @@ public final class Orchestrator implements AutoCloseable {
                                 () -> ready.get() && clustering.isServing() && writes.isWritable(),
                                 InstantSource.system(),
                                 new KeyedFingerprints(
-                                        new JdbcIdempotencyKeys(journal.dataSource()), secrets, SecureChance.system()),
+                                        new JdbcIdempotencyKeys(journal.dataSource()), secrets, SecureRandoms.system()),
                                 AccessPorts.in(journal.dataSource()),
                                 apiTls(settings, authority),
                                 new SurveyingPlanner(
@@ -183,8 +183,8 @@ public final class Orchestrator implements AutoCloseable {
         address = http.address();
         becomeReady(clusters, blocking);
         keep(signposts(settings, changed, eventLog, system));
-        keep(Forgetting.begin(clusters, changed, eventLog, secrets, Pause.real()));
-        keep(WarmUp.begin(Pause.real()));
+        keep(SecretCleanup.begin(clusters, changed, eventLog, secrets, Pause.real()));
+        keep(WarmupThread.begin(Pause.real()));
     }
 
     private HostAccess coordinateHosts(
@@ -220,9 +220,9 @@ public final class Orchestrator implements AutoCloseable {
                         .noneMatch(other -> other.isOlderThan(self));
     }
 
-    private SignpostKeeper signposts(
+    private ServiceDiscovery signposts(
             OrchestratorSettings settings, ClusterGateway clusters, JdbcEventLog eventLog, ActorSystem<Void> system) {
-        return SignpostKeeper.start(
+        return ServiceDiscovery.start(
                 clusters,
                 settings.targets().resolve("pgsql"),
                 settings.hosts(),

@@ -12,7 +12,7 @@ import io.matriarch.lease.EtcdClientFiles;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.Secret;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import io.matriarch.ssh.AgentInstallation;
 import io.matriarch.ssh.SshAccess;
 import io.matriarch.ssh.SshSettings;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class Server {
 
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
-    private static final Duration AGENT_START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration AGENT_START_TIMEOUT = Duration.ofSeconds(30);
     /** Less than systemd's default TimeoutStopSec. */
     private static final Duration STOP = Duration.ofSeconds(80);
 
@@ -130,7 +130,7 @@ public final class Server {
                         config.node().javaHome(),
                         config.postgres().binDirectory(),
                         etcd(config.etcd(), config.dataDirectory()),
-                        AGENT_START_PATIENCE,
+                        AGENT_START_TIMEOUT,
                         agent.runtime()),
                 config.monitoring().targetsDirectory(),
                 config.dns().hostsDirectory(),
@@ -145,7 +145,7 @@ public final class Server {
         return http.token()
                 .or(() -> http.tokenFile().map(file -> {
                     try {
-                        return new TokenFile(file).readOrCreate(SecureChance.system());
+                        return new TokenFile(file).readOrCreate(SecureRandoms.system());
                     } catch (IOException unusable) {
                         throw new IllegalArgumentException(
                                 "matriarch.http.token-file: " + unusable.getMessage(), unusable);

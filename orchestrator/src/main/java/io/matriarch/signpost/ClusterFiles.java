@@ -51,7 +51,7 @@ final class ClusterFiles {
      *
      * @param silent clusters whose state is unknown at the moment; their files stay as they are
      */
-    void keep(List<ClusterView> clusters, Collection<ClusterName> silent) throws IOException {
+    void update(List<ClusterView> clusters, Collection<ClusterName> silent) throws IOException {
         rendered =
                 clusters.stream().collect(Collectors.toMap(view -> view.state().name(), this::render));
         var wanted = rendered.values().stream().collect(Collectors.toMap(Rendered::file, Rendered::text));
@@ -72,7 +72,7 @@ final class ClusterFiles {
     }
 
     /** Writes {@link #HEAD} and {@code content} to a file, unless it has that text already. */
-    static void keep(Path file, String content) throws IOException {
+    static void update(Path file, String content) throws IOException {
         if (!Files.exists(file) || !Files.readString(file).equals(HEAD + content)) {
             Files.createDirectories(file.resolveSibling("."));
             write(file, HEAD + content);

@@ -38,11 +38,11 @@ public final class OrchestratorTargets {
     }
 
     /** Adds the running orchestrators to the file. */
-    void keep() throws IOException {
+    void update() throws IOException {
         if (!http.getAddress().isLoopbackAddress()) {
             known.addAll(all.get());
         }
-        ClusterFiles.keep(file, known.stream().map(this::group).collect(Collectors.joining()));
+        ClusterFiles.update(file, known.stream().map(this::group).collect(Collectors.joining()));
     }
 
     private String group(String host) {

@@ -52,20 +52,20 @@ final class ScrapeTargets {
     private static List<Port> ports(ClusterSettings settings) {
         var ports = new ArrayList<Port>();
         ports.add(new Port(settings.restPort(), "agent"));
-        settings.around()
+        settings.sidecars()
                 .metrics()
                 .flatMap(MetricsSpec::postgresPort)
                 .ifPresent(port -> ports.add(new Port(port, "PostgreSQL")));
-        settings.around()
+        settings.sidecars()
                 .metrics()
                 .flatMap(MetricsSpec::poolerPort)
-                .filter(_ -> settings.around().pooler().isPresent())
+                .filter(_ -> settings.sidecars().pooler().isPresent())
                 .ifPresent(port -> ports.add(new Port(port, "PgBouncer")));
-        settings.around()
+        settings.sidecars()
                 .balancer()
                 .map(BalancerSpec::statsPort)
                 .ifPresent(port -> ports.add(new Port(port, "HAProxy")));
-        ports.add(new Port(settings.around().logsPort(), "logs"));
+        ports.add(new Port(settings.sidecars().logsPort(), "logs"));
         return ports;
     }
 }

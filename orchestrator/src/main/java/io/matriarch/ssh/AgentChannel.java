@@ -23,7 +23,7 @@ final class AgentChannel implements AutoCloseable {
     /** The result of a read. */
     sealed interface Inbound {
         /** A message. */
-        record Said(FromAgent message) implements Inbound {}
+        record Received(FromAgent message) implements Inbound {}
 
         /** Nothing follows it. */
         sealed interface End extends Inbound {}
@@ -88,7 +88,7 @@ final class AgentChannel implements AutoCloseable {
         }
         while (true) {
             switch (receive()) {
-                case Inbound.Said(var message) -> listener.accept(message);
+                case Inbound.Received(var message) -> listener.accept(message);
                 case Inbound.End end -> {
                     return end;
                 }
@@ -119,7 +119,7 @@ final class AgentChannel implements AutoCloseable {
             try {
                 while (!done.isDone()) {
                     switch (next(false).orElse(null)) {
-                        case Inbound.Said(var message) -> listener.accept(message);
+                        case Inbound.Received(var message) -> listener.accept(message);
                         case Inbound.End end -> done.complete(Optional.of(end));
                         case null -> {
                             return;
@@ -136,7 +136,7 @@ final class AgentChannel implements AutoCloseable {
     private Optional<Inbound> next(boolean waits) {
         synchronized (reading) {
             try {
-                return readLine(waits).map(whole -> new Inbound.Said(AgentLines.read(whole, deltas)));
+                return readLine(waits).map(whole -> new Inbound.Received(AgentLines.read(whole, deltas)));
             } catch (IllegalArgumentException | StreamCorruptedException invalid) {
                 return Optional.of(new Inbound.Ended("the agent sent an invalid message: " + invalid.getMessage()));
             } catch (IOException broken) {
@@ -149,10 +149,10 @@ final class AgentChannel implements AutoCloseable {
      * Waits at most for the timeout. If the result is empty, the channel has to be closed. The time is summed from
      * short waits, at least one, so a pause of this process does not count against the agent.
      */
-    Optional<Inbound> receive(Duration patience) throws InterruptedException {
+    Optional<Inbound> receive(Duration timeout) throws InterruptedException {
         var next = new FutureTask<>(this::receive);
         threads.execute(next);
-        var leftMillis = patience.toMillis();
+        var leftMillis = timeout.toMillis();
         do {
             try {
                 return Optional.of(next.get(WAIT_MILLIS, TimeUnit.MILLISECONDS));

@@ -122,7 +122,7 @@ final class AgentConfigs {
     private SortedMap<RoleName, Secret> rolePasswords(NodeProfile profile, SecretRevisions.View revision) {
         var passwords = new TreeMap<RoleName, Secret>();
         var cluster = profile.instance().cluster();
-        var watched = profile.settings().around().metrics().isPresent();
+        var watched = profile.settings().sidecars().metrics().isPresent();
         for (var role : profile.settings().allRoles()) {
             var name = SecretNames.of(role.name());
             if (watched && role.name().equals(MetricsSpec.ROLE.name())) {
@@ -142,7 +142,7 @@ final class AgentConfigs {
         var baselines = new TreeMap<DatabaseName, Secret>();
         profile.settings().databases().stream()
                 .filter(spec ->
-                        spec.more().creation().flatMap(Creation::baseline).isPresent())
+                        spec.detailsOrNone().creation().flatMap(Creation::baseline).isPresent())
                 .map(DatabaseSpec::name)
                 .forEach(name -> revision.get(SecretNames.baseline(name)).ifPresent(sql -> baselines.put(name, sql)));
         return baselines;
@@ -150,7 +150,7 @@ final class AgentConfigs {
 
     private Optional<BackupSecrets> backupSecrets(NodeProfile profile, SecretRevisions.View revision) {
         return profile.settings()
-                .around()
+                .sidecars()
                 .backups()
                 .map(backups -> new BackupSecrets(
                         backups.s3().flatMap(_ -> revision.get(SecretNames.BACKUP_ACCESS)),

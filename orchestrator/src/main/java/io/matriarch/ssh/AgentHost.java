@@ -88,15 +88,15 @@ final class AgentHost {
                         answer.value("build").equals(Optional.of("same")),
                         Duration.ofSeconds(Math.max(
                                 0, answer.value("age").map(Long::parseLong).orElse(0L))),
-                        answer.says("stopped"),
-                        answer.says("listens")));
+                        answer.has("stopped"),
+                        answer.has("listens")));
         return new Survey(
                 answer.value("java"),
                 answer.value("architecture").orElse("unknown"),
                 answer.value("machine").orElse(""),
                 agent,
                 socketIn(answer),
-                answer.says("server"));
+                answer.has("server"));
     }
 
     Optional<HostConfiguration> configuration() throws SshFailure {
@@ -176,16 +176,16 @@ final class AgentHost {
         var arguments = new ArrayList<String>();
         arguments.add(jar.name());
         arguments.add(runtimeName());
-        arguments.add(tenths(installation.startPatience()));
+        arguments.add(tenths(installation.startTimeout()));
         arguments.add(replaced);
         arguments.addAll(command);
-        var patience = installation.startPatience().plus(settings.callPatience());
-        var answer = checked(session.run(RemoteScript.START, patience, withHome(arguments)));
-        if (answer.says("died")) {
+        var timeout = installation.startTimeout().plus(settings.callTimeout());
+        var answer = checked(session.run(RemoteScript.START, timeout, withHome(arguments)));
+        if (answer.has("died")) {
             throw new SshFailure(
                     Reach.AGENT_UNREACHABLE,
                     "the agent exited while starting; the end of %s/agent/agent.log: %s"
-                            .formatted(home, answer.complaint()));
+                            .formatted(home, answer.error()));
         }
         return socketIn(answer);
     }
@@ -194,7 +194,7 @@ final class AgentHost {
         var written = session.feed(RemoteScript.CONFIG, List.of(home, name), content);
         if (!written.succeeded()) {
             throw new SshFailure(
-                    Reach.AGENT_UNREACHABLE, "cannot write %s/agent/%s: %s".formatted(home, name, written.complaint()));
+                    Reach.AGENT_UNREACHABLE, "cannot write %s/agent/%s: %s".formatted(home, name, written.error()));
         }
     }
 
@@ -267,13 +267,13 @@ final class AgentHost {
                 home + "/agent/config.json");
     }
 
-    private Answer run(RemoteScript script, List<String> arguments) throws SshFailure {
-        return checked(session.run(script, settings.callPatience(), withHome(arguments)));
+    private ScriptOutput run(RemoteScript script, List<String> arguments) throws SshFailure {
+        return checked(session.run(script, settings.callTimeout(), withHome(arguments)));
     }
 
-    private static Answer checked(Answer answer) throws SshFailure {
+    private static ScriptOutput checked(ScriptOutput answer) throws SshFailure {
         if (!answer.succeeded()) {
-            throw new SshFailure(Reach.AGENT_UNREACHABLE, answer.complaint());
+            throw new SshFailure(Reach.AGENT_UNREACHABLE, answer.error());
         }
         return answer;
     }
@@ -289,7 +289,7 @@ final class AgentHost {
         return build.runtime().map(AgentBuild.Archive::name).orElse("none");
     }
 
-    private String socketIn(Answer answer) {
+    private String socketIn(ScriptOutput answer) {
         return answer.value("socket").orElse(home + "/agent/agent.sock");
     }
 

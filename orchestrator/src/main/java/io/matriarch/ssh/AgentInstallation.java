@@ -14,7 +14,7 @@ import java.util.Optional;
  *     for
  * @param binDirectory PostgreSQL's programs on nodes; found by the agent when absent
  * @param etcd which etcd agents keep their leases in
- * @param startPatience how long an agent may take from its start until it answers
+ * @param startTimeout how long an agent may take from its start until it answers
  * @param runtime the Java runtime that is shipped with the jar
  */
 public record AgentInstallation(
@@ -23,7 +23,7 @@ public record AgentInstallation(
         Optional<String> javaHome,
         Optional<String> binDirectory,
         EtcdChoice etcd,
-        Duration startPatience,
+        Duration startTimeout,
         Optional<JavaRuntime> runtime) {
 
     /**
@@ -42,7 +42,7 @@ public record AgentInstallation(
             Optional<String> javaHome,
             Optional<String> binDirectory,
             EtcdChoice etcd,
-            Duration startPatience) {
-        this(baseDirectory, jar, javaHome, binDirectory, etcd, startPatience, Optional.empty());
+            Duration startTimeout) {
+        this(baseDirectory, jar, javaHome, binDirectory, etcd, startTimeout, Optional.empty());
     }
 }

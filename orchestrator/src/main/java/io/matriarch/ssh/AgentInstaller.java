@@ -34,7 +34,7 @@ record AgentInstaller(SshSession session, SshSettings settings, String home, Con
     /** Returns why the runtime cannot run on this host, if it cannot. */
     Optional<String> installRuntime(AgentBuild.Archive runtime) throws SshFailure {
         var answer = install("Java runtime", RemoteScript.RUNTIME, runtime);
-        return is("present", answer.value("runtime")) ? Optional.empty() : Optional.of(answer.complaint());
+        return is("present", answer.value("runtime")) ? Optional.empty() : Optional.of(answer.error());
     }
 
     /** False if that has failed. The agent only starts more slowly without it. */
@@ -48,7 +48,7 @@ record AgentInstaller(SshSession session, SshSettings settings, String home, Con
         }
     }
 
-    private Answer install(String what, RemoteScript script, AgentBuild.Archive archive) throws SshFailure {
+    private ScriptOutput install(String what, RemoteScript script, AgentBuild.Archive archive) throws SshFailure {
         var arguments = List.of(home, archive.name(), archive.sha256());
         var answer = run(script, arguments);
         if (is("absent", answer.value("runtime"))) {
@@ -72,10 +72,10 @@ record AgentInstaller(SshSession session, SshSettings settings, String home, Con
         });
     }
 
-    private Answer run(RemoteScript script, List<String> arguments) throws SshFailure {
-        var answer = session.run(script, settings.callPatience().multipliedBy(UNPACK_TIMEOUT_FACTOR), arguments);
+    private ScriptOutput run(RemoteScript script, List<String> arguments) throws SshFailure {
+        var answer = session.run(script, settings.callTimeout().multipliedBy(UNPACK_TIMEOUT_FACTOR), arguments);
         if (!answer.succeeded()) {
-            throw new SshFailure(Reach.AGENT_UNREACHABLE, answer.complaint());
+            throw new SshFailure(Reach.AGENT_UNREACHABLE, answer.error());
         }
         return answer;
     }

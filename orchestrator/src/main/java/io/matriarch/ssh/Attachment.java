@@ -109,17 +109,17 @@ record Attachment(
                     ? new Greeting.Unanswered("a signal has stopped it")
                     : greeting;
         }
-        var patience = patienceWith(agent);
-        return greet(survey, survey.socket(), agent.listens() ? POLL : patience, patience);
+        var timeout = helloTimeoutFor(agent);
+        return greet(survey, survey.socket(), agent.listens() ? POLL : timeout, timeout);
     }
 
     /**
      * How long the agent may take to listen and answer. One that has just started gets longer, because its replacement
      * would be just as slow, and an overloaded host would never have an agent.
      */
-    private Duration patienceWith(RunningAgent agent) {
-        var starting = installation.startPatience().minus(agent.age());
-        return starting.compareTo(settings.helloPatience()) > 0 ? starting : settings.helloPatience();
+    private Duration helloTimeoutFor(RunningAgent agent) {
+        var starting = installation.startTimeout().minus(agent.age());
+        return starting.compareTo(settings.helloTimeout()) > 0 ? starting : settings.helloTimeout();
     }
 
     /**
@@ -146,8 +146,8 @@ record Attachment(
     private boolean holdsLeaderKey(AgentChannel channel) throws InterruptedException {
         try (channel) {
             channel.send(new ToAgent.RequestReport());
-            return channel.receive(settings.helloPatience()).orElse(null)
-                            instanceof Inbound.Said(FromAgent.Reported(var report))
+            return channel.receive(settings.helloTimeout()).orElse(null)
+                            instanceof Inbound.Received(FromAgent.Reported(var report))
                     && report.heldEpoch().isPresent();
         } catch (IOException closed) {
             return false;
@@ -190,7 +190,7 @@ record Attachment(
 
     private Attached greetStarted(Survey survey, String socket, NodeProfile profile, Predicate<FromAgent.Welcome> isNew)
             throws SshFailure, InterruptedException {
-        return switch (greet(survey, socket, installation.startPatience(), installation.startPatience())) {
+        return switch (greet(survey, socket, installation.startTimeout(), installation.startTimeout())) {
             case Greeting.Welcomed(var channel, var welcome)
             when isNew.test(welcome) -> accept(channel, welcome, profile);
             case Greeting.Welcomed(var channel, var _) -> {
@@ -218,9 +218,9 @@ record Attachment(
             channel.send(new ToAgent.Configure(configs.of(profile)));
             accepted = true;
             return new Attached(channel, welcome);
-        } catch (IOException deaf) {
+        } catch (IOException closed) {
             throw new SshFailure(
-                    Reach.AGENT_UNREACHABLE, "cannot send the configuration to the agent: " + deaf.getMessage(), deaf);
+                    Reach.AGENT_UNREACHABLE, "cannot send the configuration to the agent: " + closed.getMessage(), closed);
         } finally {
             if (!accepted) {
                 channel.close();
@@ -242,7 +242,7 @@ record Attachment(
             var left = listening.minusNanos(ticker.nanos() - began);
             switch (open(survey, socket)) {
                 case Opening.Opened(var channel) -> {
-                    return converse(new AgentChannel(channel, threads), answering);
+                    return exchangeHello(new AgentChannel(channel, threads), answering);
                 }
                 case Opening.NotOpened(var why) -> {
                     if (left.compareTo(POLL) < 0) {
@@ -278,34 +278,34 @@ record Attachment(
         return host.openRelay(otherBuild ? install(survey) : survey, socket);
     }
 
-    private Greeting converse(AgentChannel channel, Duration patience) throws SshFailure, InterruptedException {
+    private Greeting exchangeHello(AgentChannel channel, Duration timeout) throws SshFailure, InterruptedException {
         var began = ticker.nanos();
         try {
             channel.send(hello);
-        } catch (IOException deaf) {
+        } catch (IOException closed) {
             channel.close();
-            return new Greeting.Unanswered("it closed the connection: " + deaf.getMessage());
+            return new Greeting.Unanswered("it closed the connection: " + closed.getMessage());
         }
-        for (var left = patience; ; left = patience.minusNanos(ticker.nanos() - began)) {
+        for (var left = timeout; ; left = timeout.minusNanos(ticker.nanos() - began)) {
             var heard = channel.receive(left);
             if (heard.isEmpty()) {
                 channel.close();
                 return new Greeting.Unanswered("it does not answer");
             }
             switch (heard.get()) {
-                case Inbound.Said(FromAgent.Welcome welcome) -> {
+                case Inbound.Received(FromAgent.Welcome welcome) -> {
                     return new Greeting.Welcomed(channel, welcome);
                 }
                 // Messages that arrive before the welcome are ignored.
-                case Inbound.Said(FromAgent.Reported _),
-                        Inbound.Said(FromAgent.StaleEpoch _),
-                        Inbound.Said(FromAgent.Rejected _),
-                        Inbound.Said(FromAgent.Requested _),
-                        Inbound.Said(FromAgent.Upgrade _),
-                        Inbound.Said(FromAgent.AssignmentRequested _),
-                        Inbound.Said(FromAgent.DriftFound _),
-                        Inbound.Said(FromAgent.Reconnected _),
-                        Inbound.Said(FromAgent.CatalogRead _) -> {}
+                case Inbound.Received(FromAgent.Reported _),
+                        Inbound.Received(FromAgent.StaleEpoch _),
+                        Inbound.Received(FromAgent.Rejected _),
+                        Inbound.Received(FromAgent.Requested _),
+                        Inbound.Received(FromAgent.Upgrade _),
+                        Inbound.Received(FromAgent.AssignmentRequested _),
+                        Inbound.Received(FromAgent.DriftFound _),
+                        Inbound.Received(FromAgent.Reconnected _),
+                        Inbound.Received(FromAgent.CatalogRead _) -> {}
                 case Inbound.Ended(var why) -> {
                     channel.close();
                     return new Greeting.Unanswered(why);

@@ -6,7 +6,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.host.HostNames;
 import io.matriarch.protocol.spec.DnsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -21,8 +21,8 @@ final class CertificateNames {
 
     /** Sorted, and the same for all members. */
     static List<String> of(NodeProfile profile) {
-        var around = profile.settings().around();
-        var dns = around.dns().orElse(DnsSpec.USUAL);
+        var around = profile.settings().sidecars();
+        var dns = around.dns().orElse(DnsSpec.DEFAULT);
         var addresses = addresses(profile, around, dns);
         var names = new TreeSet<String>();
         addresses.forEach(address -> names.add(address.value()));
@@ -42,7 +42,7 @@ final class CertificateNames {
         return List.copyOf(names);
     }
 
-    private static SortedSet<NodeAddress> addresses(NodeProfile profile, Periphery around, DnsSpec dns) {
+    private static SortedSet<NodeAddress> addresses(NodeProfile profile, SidecarSettings around, DnsSpec dns) {
         var addresses = new TreeSet<>(List.of(profile.address()));
         profile.members().stream().map(Member::address).forEach(addresses::add);
         around.virtualAddress().ifPresent(vip -> addresses.add(vip.address()));
@@ -55,7 +55,7 @@ final class CertificateNames {
         return addresses;
     }
 
-    private static SortedSet<String> ownNames(NodeProfile profile, Periphery around) {
+    private static SortedSet<String> ownNames(NodeProfile profile, SidecarSettings around) {
         var cluster = profile.instance().cluster().value();
         var names = new TreeSet<>(List.of(cluster, profile.instance().value()));
         profile.members().forEach(member -> names.add(member.instance().value()));

@@ -31,12 +31,12 @@ import java.util.function.Predicate;
 public final class ConfigurationGuard {
 
     /** The states that the journal has had. */
-    public interface History {
+    public interface JournalStates {
         boolean anyMatch(ClusterName cluster, Predicate<ClusterState> condition);
     }
 
     private final SecretStore secrets;
-    private final History history;
+    private final JournalStates history;
     private final IssuedConfigurations issued;
     private final Optional<InstanceCertificates> certificates;
 
@@ -46,18 +46,18 @@ public final class ConfigurationGuard {
     private final Map<ClusterName, NewerConfiguration> newestInCluster = new ConcurrentHashMap<>();
 
     /** A guard whose configurations have no certificates. */
-    public ConfigurationGuard(SecretStore secrets, History history, InstantSource clock) {
+    public ConfigurationGuard(SecretStore secrets, JournalStates history, InstantSource clock) {
         this(secrets, history, clock, Optional.empty());
     }
 
     /** @param authority issues the certificates of instances */
     public ConfigurationGuard(
-            SecretStore secrets, History history, InstantSource clock, CertificateAuthority authority) {
+            SecretStore secrets, JournalStates history, InstantSource clock, CertificateAuthority authority) {
         this(secrets, history, clock, Optional.of(new InstanceCertificates(secrets, authority, clock)));
     }
 
     private ConfigurationGuard(
-            SecretStore secrets, History history, InstantSource clock, Optional<InstanceCertificates> certificates) {
+            SecretStore secrets, JournalStates history, InstantSource clock, Optional<InstanceCertificates> certificates) {
         this.certificates = certificates;
         this.secrets = secrets;
         this.history = history;

@@ -34,7 +34,7 @@ record HostConfiguration(AgentConfig config, Instant modifiedAt) {
     private static final Logger LOG = LoggerFactory.getLogger(HostConfiguration.class);
 
     /** Empty where there is no data or no usable file: then there is nothing that a new configuration could harm. */
-    static Optional<HostConfiguration> of(Answer answer) {
+    static Optional<HostConfiguration> of(ScriptOutput answer) {
         try {
             return answer.value("config")
                     .map(json -> new HostConfiguration(

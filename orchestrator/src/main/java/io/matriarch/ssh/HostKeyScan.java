@@ -95,7 +95,7 @@ public final class HostKeyScan {
 
     private static SSHClient client() {
         var config = new DefaultConfig();
-        config.setLoggerFactory(SshSession.SILENCE);
+        config.setLoggerFactory(SshSession.NO_LOGGING);
         var client = new SSHClient(config);
         client.setConnectTimeout(TIMEOUT_MILLIS);
         client.setTimeout(TIMEOUT_MILLIS);

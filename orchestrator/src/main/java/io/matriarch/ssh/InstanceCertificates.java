@@ -116,11 +116,11 @@ final class InstanceCertificates {
         return clock.instant();
     }
 
-    private Optional<TlsConfig> issue(NodeProfile profile, UnaryOperator<ClusterTls> news) {
+    private Optional<TlsConfig> issue(NodeProfile profile, UnaryOperator<ClusterTls> update) {
         var instance = profile.instance();
         synchronized (lock(instance)) {
             var before = read(instance.cluster());
-            var cluster = news.apply(before).issuing(profile);
+            var cluster = update.apply(before).issuing(profile);
             var issue = new Issue(Optional.empty(), Optional.empty());
             if (cluster.needsCertificate(profile)) {
                 cluster = cluster.trusting(authority.trustedPem(), issuer, profile);

@@ -60,9 +60,9 @@ public final class ShellSession implements AutoCloseable {
     public static Connection open(SshSettings settings, Login login, List<String> aliases, Duration scriptTimeout) {
         var threads = Executors.newVirtualThreadPerTaskExecutor();
         var timed = settings.with()
-                .connectPatience(CONNECT_TIMEOUT)
-                .callPatience(scriptTimeout)
-                .helloPatience(scriptTimeout)
+                .connectTimeout(CONNECT_TIMEOUT)
+                .callTimeout(scriptTimeout)
+                .helloTimeout(scriptTimeout)
                 .keepAliveEvery(KEEPALIVE)
                 .build();
         try {
@@ -85,7 +85,7 @@ public final class ShellSession implements AutoCloseable {
     public Outcome feed(String script, List<String> arguments, Secret input) {
         try {
             var answer = session.feed(script, arguments, input.value().getBytes(StandardCharsets.UTF_8));
-            return answer.succeeded() ? new Outcome.Succeeded(answer.stdout()) : new Outcome.Failed(answer.complaint());
+            return answer.succeeded() ? new Outcome.Succeeded(answer.stdout()) : new Outcome.Failed(answer.error());
         } catch (SshFailure failure) {
             return new Outcome.Failed(failure.why());
         }

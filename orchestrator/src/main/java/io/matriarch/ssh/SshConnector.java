@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 public final class SshConnector implements NodeConnector, AutoCloseable {
 
     private static final int CONNECTS_AT_ONCE = 16;
-    private static final Duration LONGEST_TURN = Duration.ofSeconds(2);
+    private static final Duration QUEUE_PLACE_TIMEOUT = Duration.ofSeconds(2);
 
     private final SshSettings settings;
     private final AgentInstallation installation;
@@ -55,9 +55,9 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
             Thread.ofVirtual().name("ssh-", 0).factory());
 
     /** Two queues, so that hosts which stay down do not delay the others. A fence waits in neither. */
-    private final ConnectQueue firstAttempts = new ConnectQueue(CONNECTS_AT_ONCE, LONGEST_TURN, threads);
+    private final ConnectQueue firstAttempts = new ConnectQueue(CONNECTS_AT_ONCE, QUEUE_PLACE_TIMEOUT, threads);
 
-    private final ConnectQueue retries = new ConnectQueue(CONNECTS_AT_ONCE, LONGEST_TURN, threads);
+    private final ConnectQueue retries = new ConnectQueue(CONNECTS_AT_ONCE, QUEUE_PLACE_TIMEOUT, threads);
 
     private final Set<ClusterName> preferred = ConcurrentHashMap.newKeySet();
 
@@ -115,9 +115,9 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     }
 
     @Override
-    public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
-        var link = new SshLink(this, profile, Deadline.in(patience, ticker), listener);
-        if (!start(link::live)) {
+    public Link reopen(NodeProfile profile, Duration timeout, Consumer<LinkEvent> listener) {
+        var link = new SshLink(this, profile, Deadline.in(timeout, ticker), listener);
+        if (!start(link::run)) {
             listener.accept(new LinkEvent.Lost(Reach.HOST_UNREACHABLE, "the orchestrator is stopping"));
         }
         return link;
@@ -128,24 +128,24 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
      * sshd logs a connection without a login and may penalize its source.
      */
     @Override
-    public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {
+    public void probe(NodeProfile profile, Duration timeout, Consumer<Boolean> listener) {
         var session = routes.session(profile);
         var port = profile.settings().port();
         int sshPort = session.map(last -> last.route().port()).orElse(settings.port());
         if (settings.access().jumpHost().isPresent()) {
-            start(() -> session.flatMap(last -> last.probeFromJumpHost(sshPort, patience))
+            start(() -> session.flatMap(last -> last.probeFromJumpHost(sshPort, timeout))
                     .ifPresent(listener));
             return;
         }
         var address = session.flatMap(SshSession::peer).orElse(profile.address());
-        start(() -> TcpProbe.of(address, List.of(port, sshPort, sshPort), patience)
+        start(() -> TcpProbe.of(address, List.of(port, sshPort, sshPort), timeout)
                 .ifPresent(result -> listener.accept(result != HostProbe.Result.NO_ANSWER)));
     }
 
     @Override
     public void fence(NodeProfile profile, Consumer<FenceOutcome> listener) {
         var fence = new SshFence(settings, installation, routes);
-        if (!start(() -> listener.accept(fence.strike(profile)))) {
+        if (!start(() -> listener.accept(fence.fence(profile)))) {
             listener.accept(new FenceOutcome.Unreachable("the orchestrator is stopping"));
         }
     }
@@ -181,7 +181,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
     }
 
     /** A session beside the agent's. A booting host may refuse it, which does not change the remembered route. */
-    SshSession connectAside(NodeProfile profile) throws SshFailure {
+    SshSession connectSeparately(NodeProfile profile) throws SshFailure {
         return routes.connect(profile, Duration.ofSeconds(5));
     }
 

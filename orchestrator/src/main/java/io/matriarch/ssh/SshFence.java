@@ -13,25 +13,25 @@ record SshFence(SshSettings settings, AgentInstallation installation, SshRoutes 
     private static final Logger LOG = LoggerFactory.getLogger(SshFence.class);
 
     /** The script itself times out after about 5 s for the agent and 2 s for PostgreSQL. */
-    private static final Duration PATIENCE = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
-    FenceOutcome strike(NodeProfile profile) {
+    FenceOutcome fence(NodeProfile profile) {
         SshSession session;
         try {
-            var patience = profile.patienceToFence(settings.connectPatience());
-            session = routes.connect(profile, patience);
+            var timeout = profile.fenceTimeout(settings.connectTimeout());
+            session = routes.connect(profile, timeout);
         } catch (SshFailure noWay) {
             return new FenceOutcome.Unreachable(noWay.why());
         }
         try (session) {
             var home = AgentHost.home(installation, profile.instance());
-            var answer = session.run(RemoteScript.FENCE, PATIENCE, List.of(home));
-            if (answer.succeeded() && answer.says("fenced")) {
+            var answer = session.run(RemoteScript.FENCE, TIMEOUT, List.of(home));
+            if (answer.succeeded() && answer.has("fenced")) {
                 return new FenceOutcome.Fenced();
             }
             // Without an exit status the connection broke before the end, or the shell was killed.
             return answer.exitStatus().isPresent()
-                    ? new FenceOutcome.Failed(answer.complaint())
+                    ? new FenceOutcome.Failed(answer.error())
                     : new FenceOutcome.TimedOut();
         } catch (SshFailure unknown) {
             LOG.warn("fencing {} timed out, outcome unknown: {}", profile.instance(), unknown.why());

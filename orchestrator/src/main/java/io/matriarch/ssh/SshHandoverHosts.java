@@ -70,14 +70,14 @@ public final class SshHandoverHosts implements HandoverHosts {
     }
 
     private interface Call {
-        Answer on(SshSession session) throws SshFailure;
+        ScriptOutput on(SshSession session) throws SshFailure;
     }
 
-    private Answer on(NodeProfile host, Call call) {
+    private ScriptOutput on(NodeProfile host, Call call) {
         try (var session = connector.connect(host)) {
             var answer = call.on(session);
             if (!answer.succeeded()) {
-                throw failed(host, answer.complaint());
+                throw failed(host, answer.error());
             }
             return answer;
         } catch (SshFailure failure) {

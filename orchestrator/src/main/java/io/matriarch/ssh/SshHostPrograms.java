@@ -6,7 +6,7 @@ import io.matriarch.fleet.internal.host.HostPrograms;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.host.HostWork;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -26,12 +26,12 @@ record SshHostPrograms(SshConnector connector, AgentInstallation installation) i
                 operation.value(),
                 action.name().toLowerCase(Locale.ROOT),
                 host.work().flatMap(HostWork::failure).isPresent() ? "await" : "start");
-        try (var session = connector.connectAside(profile(host))) {
+        try (var session = connector.connectSeparately(profile(host))) {
             var answer = session.feed(SCRIPT, arguments, new byte[0], TIMEOUT);
             if (!answer.succeeded()) {
-                return new HostPrograms.Result.Unknown(answer.complaint());
+                return new HostPrograms.Result.Unknown(answer.error());
             }
-            return answer.says("done")
+            return answer.has("done")
                     ? new HostPrograms.Result.Done()
                     : answer.value("failed")
                             .<HostPrograms.Result>map(HostPrograms.Result.Failed::new)
@@ -43,7 +43,7 @@ record SshHostPrograms(SshConnector connector, AgentInstallation installation) i
 
     @Override
     public Optional<List<String>> addresses(FleetHost host) {
-        try (var session = connector.connectAside(profile(host))) {
+        try (var session = connector.connectSeparately(profile(host))) {
             return session.feed(ADDRESSES, List.of(), new byte[0], TIMEOUT)
                     .value("addresses")
                     .map(line -> List.of(line.split(" ", -1)));
@@ -58,7 +58,7 @@ record SshHostPrograms(SshConnector connector, AgentInstallation installation) i
                 host.id(),
                 host.member().spec().address(),
                 settings,
-                Standing.members(host.cluster()),
+                HostEligibility.members(host.cluster()),
                 Timings.of(settings).lease());
     }
 }

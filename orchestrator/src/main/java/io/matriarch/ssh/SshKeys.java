@@ -89,7 +89,7 @@ public final class SshKeys {
 
     private static Optional<PublicKey> ofFile(SshSettings settings) throws IOException {
         var config = new DefaultConfig();
-        config.setLoggerFactory(SshSession.SILENCE);
+        config.setLoggerFactory(SshSession.NO_LOGGING);
         try (var client = new SSHClient(config)) {
             var passphrase = settings.access().passphrase().map(Secret::value).orElse("");
             var keys = client.loadKeys(settings.identityFile().toString(), passphrase.toCharArray());

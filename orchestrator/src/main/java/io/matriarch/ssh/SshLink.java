@@ -33,11 +33,11 @@ final class SshLink implements Link {
     private static final int UNSENT_MESSAGES = 1_024;
 
     /** How long the queued messages may take when the link is closed. */
-    private static final Duration FAREWELL = Duration.ofMillis(500);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(500);
 
     /** The entries of the writer's queue. */
     private sealed interface Outbound {
-        record Say(ToAgent message) implements Outbound {}
+        record Send(ToAgent message) implements Outbound {}
 
         /** The writer adds the secrets, because the secret store blocks. */
         record Configure(NodeProfile profile) implements Outbound {}
@@ -53,7 +53,7 @@ final class SshLink implements Link {
     private final Deadline stoppedAgent;
     private final Consumer<LinkEvent> listener;
     private final BlockingQueue<Outbound> outbound = new ArrayBlockingQueue<>(UNSENT_MESSAGES);
-    private final CountDownLatch heardOut = new CountDownLatch(1);
+    private final CountDownLatch readerEnded = new CountDownLatch(1);
 
     private final Optional<TlsRefresh> tls;
 
@@ -86,7 +86,7 @@ final class SshLink implements Link {
 
     @Override
     public void send(ToAgent message) {
-        enqueue(new Outbound.Say(message));
+        enqueue(new Outbound.Send(message));
     }
 
     @Override
@@ -103,21 +103,21 @@ final class SshLink implements Link {
             }
             over = true;
         }
-        if (!connector.start(this::farewell)) {
+        if (!connector.start(this::flushAndClose)) {
             closeSession();
         }
     }
 
-    private synchronized void enqueue(Outbound words) {
-        if (!over && attached && !outbound.offer(words)) {
+    private synchronized void enqueue(Outbound message) {
+        if (!over && attached && !outbound.offer(message)) {
             LOG.warn("the send queue to the agent of {} is full; dropping a message", profile.instance());
         }
     }
 
-    private void farewell() {
+    private void flushAndClose() {
         try {
             if (isAttached() && outbound.offer(new Outbound.End())) {
-                var _ = heardOut.await(FAREWELL.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = readerEnded.await(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -135,7 +135,7 @@ final class SshLink implements Link {
     }
 
     /** Connects and reads until the link ends, on its own thread. */
-    void live() {
+    void run() {
         try (var _ = MDC.putCloseable("cluster", profile.instance().cluster().value());
                 var _ = MDC.putCloseable("node", profile.instance().value())) {
             connectAndListen();
@@ -150,7 +150,7 @@ final class SshLink implements Link {
             LOG.warn("link to {} failed", profile.instance(), unexpected);
             lose(Reach.AGENT_UNREACHABLE, "unexpected: " + unexpected);
         } finally {
-            heardOut.countDown();
+            readerEnded.countDown();
             closeSession();
         }
     }
@@ -174,7 +174,7 @@ final class SshLink implements Link {
             synchronized (this) {
                 attached = true;
             }
-            if (!connector.start(() -> speak(channel))) {
+            if (!connector.start(() -> writeLoop(channel))) {
                 return;
             }
             tell(new LinkEvent.Attached(there.welcome()));
@@ -201,7 +201,7 @@ final class SshLink implements Link {
         }
     }
 
-    private void say(AgentChannel channel, ToAgent message) throws IOException {
+    private void write(AgentChannel channel, ToAgent message) throws IOException {
         if (!connector.configs().guard().allows(current, message)) {
             return;
         }
@@ -211,11 +211,11 @@ final class SshLink implements Link {
         channel.send(message);
     }
 
-    private void speak(AgentChannel channel) {
+    private void writeLoop(AgentChannel channel) {
         try {
             while (true) {
                 switch (outbound.take()) {
-                    case Outbound.Say(var message) -> say(channel, message);
+                    case Outbound.Send(var message) -> write(channel, message);
                     case Outbound.Configure(var changed) -> {
                         current = changed;
                         channel.send(new ToAgent.Configure(connector.configs().of(changed)));
@@ -228,8 +228,8 @@ final class SshLink implements Link {
                     }
                 }
             }
-        } catch (IOException deaf) {
-            lose(Reach.AGENT_UNREACHABLE, "cannot write to the agent: " + deaf.getMessage());
+        } catch (IOException closed) {
+            lose(Reach.AGENT_UNREACHABLE, "cannot write to the agent: " + closed.getMessage());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException unexpected) {

@@ -38,13 +38,13 @@ record SshRepositoryHosts(SshConnector connector, AgentInstallation installation
         }
     }
 
-    static RepositoryHosts.Reply reply(Answer answer) {
+    static RepositoryHosts.Reply reply(ScriptOutput answer) {
         return answer.succeeded()
                 ? new RepositoryHosts.Reply.Tried(
                         answer.value("version"),
                         answer.value("error"),
                         answer.value("info"),
-                        answer.says("archives"),
+                        answer.has("archives"),
                         backups(answer.value("backups").orElse("")),
                         answer.value("kilobytes")
                                 .filter(text -> text.matches("\\d{1,15}"))
@@ -52,7 +52,7 @@ record SshRepositoryHosts(SshConnector connector, AgentInstallation installation
                         answer.value("archived")
                                 .filter(text -> text.matches("\\d{1,12}"))
                                 .map(text -> Instant.ofEpochSecond(Long.parseLong(text))))
-                : new RepositoryHosts.Reply.Unreachable(answer.complaint());
+                : new RepositoryHosts.Reply.Unreachable(answer.error());
     }
 
     private static List<Retention.Stored> backups(String line) {

@@ -44,12 +44,12 @@ final class SshRoutes {
     }
 
     /** For a fence: the timeout covers all attempts together. */
-    SshSession connect(NodeProfile profile, Duration patience) throws SshFailure {
+    SshSession connect(NodeProfile profile, Duration timeout) throws SshFailure {
         var routes = known(profile)
                 .map(last -> List.of(last.route()))
                 .orElseGet(() -> SshRoute.candidates(profile, settings));
         var endpoints = routes.stream().map(SshRoute::endpoint).distinct().count();
-        return first(routes, settings.withConnectPatience(patience.dividedBy(endpoints)));
+        return first(routes, settings.withConnectTimeout(timeout.dividedBy(endpoints)));
     }
 
     /** The connection of the node's last link, which may have ended. */

@@ -38,7 +38,7 @@ final class SshSession implements AutoCloseable {
     private static final Duration UPLOAD_STALL = Duration.ofMinutes(2);
 
     /** sshj also throws every error that it would log, and the caller reports those. */
-    static final LoggerFactory SILENCE = new LoggerFactory() {
+    static final LoggerFactory NO_LOGGING = new LoggerFactory() {
         @Override
         public Logger getLogger(String name) {
             return NOPLogger.NOP_LOGGER;
@@ -80,7 +80,7 @@ final class SshSession implements AutoCloseable {
         var session = new SshSession(settings, route, threads);
         var connected = false;
         try {
-            session.within(settings.connectPatience(), "connecting to " + route.endpoint(), () -> {
+            session.within(settings.connectTimeout(), "connecting to " + route.endpoint(), () -> {
                 session.establish(trusted);
                 return session;
             });
@@ -104,13 +104,13 @@ final class SshSession implements AutoCloseable {
         if (settings.access().jumpHost().orElse(null) instanceof SshAccess.JumpHost(var user, var host, var port)) {
             prepare(outer, trusted);
             outer.connect(host, port);
-            noticeVanishedHost(outer.getSocket());
+            enableTcpKeepalive(outer.getSocket());
             SshLogin.authenticate(
                     outer, user.orElse(settings.user()), "the jump host %s port %d".formatted(host, port), settings);
             client.connectVia(outer.newDirectConnection(route.host(), route.port()));
         } else {
             client.connect(route.host(), route.port());
-            noticeVanishedHost(client.getSocket());
+            enableTcpKeepalive(client.getSocket());
         }
         SshLogin.authenticate(client, route.login(), route.endpoint(), settings);
         Stream.of(client, outer)
@@ -121,10 +121,10 @@ final class SshSession implements AutoCloseable {
 
     private void prepare(SSHClient hop, TrustedHosts trusted) {
         hop.addHostKeyVerifier(trusted);
-        hop.setConnectTimeout(Math.toIntExact(settings.connectPatience().toMillis()));
+        hop.setConnectTimeout(Math.toIntExact(settings.connectTimeout().toMillis()));
         hop.getTransport()
-                .setTimeoutMs(Math.toIntExact(settings.connectPatience().toMillis()));
-        hop.getConnection().setTimeoutMs(Math.toIntExact(settings.callPatience().toMillis()));
+                .setTimeoutMs(Math.toIntExact(settings.connectTimeout().toMillis()));
+        hop.getConnection().setTimeoutMs(Math.toIntExact(settings.callTimeout().toMillis()));
     }
 
     /** The agent has sent something, so the connection needs no keepalive. */
@@ -134,12 +134,12 @@ final class SshSession implements AutoCloseable {
 
     private void checkSudo() throws SshFailure {
         if (isAdminLogin()) {
-            var answer = execute(command(List.of("true")), new byte[0], settings.callPatience());
+            var answer = execute(command(List.of("true")), new byte[0], settings.callTimeout());
             if (!answer.succeeded()) {
                 throw new SshFailure(
                         Reach.REFUSED,
                         "%s on %s cannot sudo to %s without a password: %s"
-                                .formatted(route.login(), route.endpoint(), settings.user(), answer.complaint()));
+                                .formatted(route.login(), route.endpoint(), settings.user(), answer.error()));
             }
         }
     }
@@ -169,7 +169,7 @@ final class SshSession implements AutoCloseable {
     }
 
     /** Whether the jump host gets a TCP handshake with the node answered; empty if the jump host itself does not answer. */
-    Optional<Boolean> probeFromJumpHost(int port, Duration patience) {
+    Optional<Boolean> probeFromJumpHost(int port, Duration timeout) {
         var handshake = threads.submit(() -> {
             try {
                 outer.newDirectConnection(route.host(), port).close();
@@ -182,7 +182,7 @@ final class SshSession implements AutoCloseable {
         try {
             var echo = outer.getConnection().sendGlobalRequest("keepalive@openssh.com", true, new byte[0]);
             try {
-                return Optional.of(handshake.get(patience.toMillis(), TimeUnit.MILLISECONDS));
+                return Optional.of(handshake.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
             } catch (TimeoutException late) {
                 return Optional.of(false).filter(_ -> echo.isFulfilled());
             }
@@ -195,7 +195,7 @@ final class SshSession implements AutoCloseable {
     }
 
     /** TCP keepalive in addition to SSH's, which also ends a connection on which nothing is being sent. */
-    private static void noticeVanishedHost(Socket socket) throws IOException {
+    private static void enableTcpKeepalive(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
         socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 2);
@@ -204,25 +204,25 @@ final class SshSession implements AutoCloseable {
     }
 
     /** Runs a script with {@code sh}; arguments may hold anything but secrets. */
-    Answer run(RemoteScript script, Duration patience, List<String> arguments) throws SshFailure {
+    ScriptOutput run(RemoteScript script, Duration timeout, List<String> arguments) throws SshFailure {
         var command = command(
                 Stream.concat(Stream.of("sh", "-s", "--"), arguments.stream()).toList());
-        return execute(command, script.text().getBytes(StandardCharsets.UTF_8), patience);
+        return execute(command, script.text().getBytes(StandardCharsets.UTF_8), timeout);
     }
 
     /** Runs a small script that reads {@code input}, which no other user can see. */
-    Answer feed(String script, List<String> arguments, byte[] input) throws SshFailure {
-        return feed(script, arguments, input, settings.callPatience());
+    ScriptOutput feed(String script, List<String> arguments, byte[] input) throws SshFailure {
+        return feed(script, arguments, input, settings.callTimeout());
     }
 
-    Answer feed(String script, List<String> arguments, byte[] input, Duration timeout) throws SshFailure {
+    ScriptOutput feed(String script, List<String> arguments, byte[] input, Duration timeout) throws SshFailure {
         var command = command(Stream.concat(Stream.of("sh", "-c", script, "sh"), arguments.stream())
                 .toList());
         return execute(command, input, timeout);
     }
 
-    private Answer execute(String command, byte[] input, Duration patience) throws SshFailure {
-        return within(patience, "a script on " + route.endpoint(), () -> {
+    private ScriptOutput execute(String command, byte[] input, Duration timeout) throws SshFailure {
+        return within(timeout, "a script on " + route.endpoint(), () -> {
             try (var session = client.startSession();
                     var running = session.exec(command)) {
                 try (var stdin = running.getOutputStream()) {
@@ -235,7 +235,7 @@ final class SshSession implements AutoCloseable {
                 var stdout = OutputStart.after(text(running.getInputStream()));
                 var stderr = text(running.getErrorStream());
                 running.join();
-                return new Answer(Optional.ofNullable(running.getExitStatus()), stdout, stderr);
+                return new ScriptOutput(Optional.ofNullable(running.getExitStatus()), stdout, stderr);
             }
         });
     }
@@ -268,7 +268,7 @@ final class SshSession implements AutoCloseable {
                     return 0;
                 });
             }
-            running.join(settings.callPatience().toMillis(), TimeUnit.MILLISECONDS);
+            running.join(settings.callTimeout().toMillis(), TimeUnit.MILLISECONDS);
             if (!Integer.valueOf(0).equals(running.getExitStatus())) {
                 throw new SshFailure(
                         Reach.AGENT_UNREACHABLE,
@@ -302,7 +302,7 @@ final class SshSession implements AutoCloseable {
 
     /** A channel through {@code relay}, a command that prints an empty line once it is connected. */
     Opening openRelay(List<String> relay) throws SshFailure {
-        return within(settings.callPatience(), "starting the relay on " + route.endpoint(), () -> {
+        return within(settings.callTimeout(), "starting the relay on " + route.endpoint(), () -> {
             var running = client.startSession().exec(command(relay));
             OutputStart.skip(running.getInputStream());
             if (running.getInputStream().read() == '\n') {
@@ -337,14 +337,14 @@ final class SshSession implements AutoCloseable {
         }
     }
 
-    private <T> T within(Duration patience, String what, Callable<T> work) throws SshFailure {
+    private <T> T within(Duration timeout, String what, Callable<T> work) throws SshFailure {
         var running = threads.submit(work);
         try {
-            return running.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return running.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
             var reach = reach();
             abort();
-            throw new SshFailure(reach, what + " took longer than " + patience.toMillis() + " ms", late);
+            throw new SshFailure(reach, what + " took longer than " + timeout.toMillis() + " ms", late);
         } catch (ExecutionException failed) {
             throw translated(what, failed.getCause());
         } catch (InterruptedException stopping) {
@@ -381,7 +381,7 @@ final class SshSession implements AutoCloseable {
 
     private static DefaultConfig config() {
         var config = new DefaultConfig();
-        config.setLoggerFactory(SILENCE);
+        config.setLoggerFactory(NO_LOGGING);
         return config;
     }
 }

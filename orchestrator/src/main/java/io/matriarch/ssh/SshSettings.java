@@ -11,9 +11,9 @@ import java.time.Duration;
  * @param user the operating system's user that runs PostgreSQL
  * @param identityFile a private key; need not exist if there is an ssh-agent
  * @param knownHostsFile the host keys that are trusted, in OpenSSH's format; nothing is ever added to it
- * @param connectPatience for TCP, key exchange and login together
- * @param callPatience for one remote script or request of ordinary length
- * @param helloPatience how long an agent that has run for a while may take to answer; after that it is replaced
+ * @param connectTimeout for TCP, key exchange and login together
+ * @param callTimeout for one remote script or request of ordinary length
+ * @param helloTimeout how long an agent that has run for a while may take to answer; after that it is replaced
  * @param keepAliveEvery whole seconds; six unanswered keepalives end a connection
  */
 @Withers
@@ -22,9 +22,9 @@ public record SshSettings(
         int port,
         Path identityFile,
         Path knownHostsFile,
-        Duration connectPatience,
-        Duration callPatience,
-        Duration helloPatience,
+        Duration connectTimeout,
+        Duration callTimeout,
+        Duration helloTimeout,
         Duration keepAliveEvery,
         SshAccess access)
         implements SshSettingsBuilder.With {

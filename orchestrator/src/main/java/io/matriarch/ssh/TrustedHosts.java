@@ -56,7 +56,7 @@ final class TrustedHosts implements HostKeyVerifier {
         var now = Files.readAttributes(file, BasicFileAttributes.class);
         var version = List.<Object>of(file, now.lastModifiedTime(), now.size(), String.valueOf(now.fileKey()));
         if (last == null || !last.version().equals(version)) {
-            last = new Parsed(version, new OpenSSHKnownHosts(file.toFile(), SshSession.SILENCE));
+            last = new Parsed(version, new OpenSSHKnownHosts(file.toFile(), SshSession.NO_LOGGING));
         }
         return last.hosts();
     }

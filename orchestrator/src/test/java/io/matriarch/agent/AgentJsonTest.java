@@ -68,7 +68,7 @@ class AgentJsonTest {
                         new ToAgent.Hello(1, "somebody"),
                         new ToAgent.Configure(config),
                         new ToAgent.Assign(follow),
-                        new ToAgent.Assign(follow.having(
+                        new ToAgent.Assign(follow.withSharedWal(
                                 Optional.of(new SharedWal(new Epoch(2), new Timeline(2), new Lsn(4711))))),
                         new ToAgent.Assign(lead),
                         new ToAgent.Assign(new Assignment.Rest(Epoch.NONE)),
@@ -93,8 +93,8 @@ class AgentJsonTest {
                 .settings()
                 .datedAt(Instant.parse("2026-01-02T03:04:05.678901234Z"));
         var there = ProtocolJson.read(ProtocolJson.write(settings), ClusterSettings.class);
-        assertThat(there.contentsMark()).isEqualTo(settings.contentsMark());
-        assertThat(ClusterSettings.defaults().contentsMark()).isNotEqualTo(settings.contentsMark());
+        assertThat(there.databaseObjectsDigest()).isEqualTo(settings.databaseObjectsDigest());
+        assertThat(ClusterSettings.defaults().databaseObjectsDigest()).isNotEqualTo(settings.databaseObjectsDigest());
     }
 
     @Test

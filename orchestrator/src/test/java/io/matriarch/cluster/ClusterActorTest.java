@@ -18,7 +18,7 @@ import akka.persistence.testkit.javadsl.PersistenceTestKit;
 import akka.persistence.typed.PersistenceId;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.cluster.internal.site.SiteCourier;
+import io.matriarch.cluster.internal.site.SiteMessenger;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
@@ -231,7 +231,7 @@ class ClusterActorTest {
         var settings = Scene.declaration().settings();
         events.add(new ClusterReconfigured(
                 settings.withPeriphery(
-                        settings.around().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(times))))),
+                        settings.sidecars().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(times))))),
                 java.time.Instant.parse("2026-01-02T00:00:00Z")));
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
         var ahead =
@@ -436,7 +436,7 @@ class ClusterActorTest {
     }
 
     private ActorRef<ClusterActor.Message> start() {
-        var surroundings = new Surroundings(
+        var surroundings = new ClusterDependencies(
                 nodes,
                 keys,
                 (persistenceId, answered) -> answered.accept(last),
@@ -447,7 +447,7 @@ class ClusterActorTest {
                 Optional.empty(),
                 (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
         return kit.spawn(ClusterActor.create(
-                CLUSTER, PersistenceId.ofUniqueId(PERSISTENCE_ID), surroundings, SiteCourier.Clusters.NONE));
+                CLUSTER, PersistenceId.ofUniqueId(PERSISTENCE_ID), surroundings, SiteMessenger.Clusters.NONE));
     }
 
     private void apply(ActorRef<ClusterActor.Message> cluster) {

@@ -11,7 +11,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import com.typesafe.config.ConfigFactory;
-import io.matriarch.cluster.internal.site.SiteCourier;
+import io.matriarch.cluster.internal.site.SiteMessenger;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.JdbcJournalHead;
@@ -79,7 +79,7 @@ class TwoCopiesIT {
     }
 
     private static ActorRef<ClusterActor.Message> start(ActorTestKit kit, JdbcJournalHead head) {
-        var surroundings = new Surroundings(
+        var surroundings = new ClusterDependencies(
                 new FakeNodes(),
                 new FakeLeaderKeys(),
                 head,
@@ -90,7 +90,7 @@ class TwoCopiesIT {
                 Optional.empty(),
                 (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
         var persistenceId = PersistenceId.of(PersistenceIds.CLUSTER_ENTITY, CLUSTER.value());
-        return kit.spawn(ClusterActor.create(CLUSTER, persistenceId, surroundings, SiteCourier.Clusters.NONE));
+        return kit.spawn(ClusterActor.create(CLUSTER, persistenceId, surroundings, SiteMessenger.Clusters.NONE));
     }
 
     private static ClusterView view(ActorTestKit kit, ActorRef<ClusterActor.Message> cluster) {

@@ -300,7 +300,7 @@ class RiskTest {
         var scene = aCluster();
         var nightly = new BackupSchedule(List.of(new BackupSchedule.Entry("0 1 * * *", BackupType.FULL)));
         var settings = scene.state().settings();
-        var declared = settings.around().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(nightly))));
+        var declared = settings.sidecars().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(nightly))));
         scene.happened(new ClusterReconfigured(settings.withPeriphery(declared), scene.now()));
 
         assertThat(codes(withBackup(scene, "2025-12-30T01:30:00Z"))).containsExactly("backups-on-one-host");
@@ -328,7 +328,7 @@ class RiskTest {
         var settings = scene.state().settings();
         var mirrored = BackupSpec.LOCAL.with(BackupOptions.NONE.withRepository(Map.of("mirror", "y")));
         scene.happened(new ClusterReconfigured(
-                settings.withPeriphery(settings.around().withBackups(Optional.of(mirrored))), scene.now()));
+                settings.withPeriphery(settings.sidecars().withBackups(Optional.of(mirrored))), scene.now()));
         var end = scene.now().minusSeconds(7200);
         var report = new ArchiveReport(
                 List.of(new ArchiveReport.Backup("F", BackupType.FULL, end, end, 1, 1, Lsn.ZERO, Lsn.ZERO)),

@@ -164,7 +164,7 @@ class WhatIfTest {
         assertThat(lines).isNotEmpty().allSatisfy(line -> {
             var event = EventJson.read(new ObjectMapper().readTree(line));
             var inputs = ((PolicyDecision) event).inputs().orElseThrow();
-            assertThat(Ruling.of(event))
+            assertThat(PolicyOutcome.of(event))
                     .get()
                     .matches(recorded -> PolicyRun.on(inputs, event.at()).actsLike(recorded));
         });
@@ -173,7 +173,7 @@ class WhatIfTest {
     @Test
     void constantsThatJournalsHoldKeepTheirNames() {
         assertThat(Stream.of(
-                                AgentReport.Ailment.values(),
+                                AgentReport.HealthCondition.values(),
                                 PostgresReport.ServerState.values(),
                                 PostgresReport.ServerRole.values(),
                                 HostProbe.Result.values())

@@ -224,7 +224,7 @@ class ClusterSurveyTest {
         assertThat(settings.value(NamedSetting.SYNC_STRICT)).contains(false);
         assertThat(settings.value(NamedSetting.SYNC_NODE_COUNT)).contains(1);
         assertThat(settings.value(NamedSetting.ON_START)).contains(List.of("/bin/echo", "a b"));
-        assertThat(settings.inside().privileges()).isEmpty();
+        assertThat(settings.databaseSettings().privileges()).isEmpty();
         assertThat(inventory())
                 .contains("pg_callback_on_stop cannot have the value", "version: \"17\"")
                 .doesNotContain("nosync", "renamed", "becomes strict");

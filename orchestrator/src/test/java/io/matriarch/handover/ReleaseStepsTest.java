@@ -7,7 +7,7 @@ import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderSnapshot;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.event.HandoverKind;
 import io.matriarch.protocol.event.HandoverProgressed;
@@ -93,12 +93,12 @@ final class ReleaseStepsTest implements HandoverHosts, EtcdCaller {
     }
 
     @Override
-    public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
-        if (step instanceof LeaseStep.Transact<R>(var _, var then)) {
+    public <R> void call(EtcdStep<R> step, Duration patience, Consumer<R> done) {
+        if (step instanceof EtcdStep.Transact<R>(var _, var then)) {
             // The leader key stays until its lease expires.
             var key = Optional.of(new EtcdTransaction.Stored(primary.toString(), 1, 1));
             call(then.apply(new EtcdReply.Answer<>(new EtcdTransaction.Answer(true, List.of(key), 1))), patience, done);
-        } else if (step instanceof LeaseStep.Done<R>(var result)) {
+        } else if (step instanceof EtcdStep.Done<R>(var result)) {
             done.accept(result);
         }
     }

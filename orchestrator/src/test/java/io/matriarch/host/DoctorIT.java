@@ -212,7 +212,7 @@ final class DoctorIT {
         assertThat(output("ssh-keygen", "-y", "-f", file.toString())).startsWith(key.publicKey());
     }
 
-    private Options options(String settings) throws IOException {
+    private HostCommandOptions options(String settings) throws IOException {
         var file =
                 Files.writeString(directory.resolve("matriarch.conf"), """
                 matriarch {
@@ -222,7 +222,7 @@ final class DoctorIT {
                   %s
                 }
                 """.formatted(directory, freePort(), settings));
-        return new Options(Optional.of(file), Optional.empty(), Optional.empty(), Map.of());
+        return new HostCommandOptions(Optional.of(file), Optional.empty(), Optional.empty(), Map.of());
     }
 
     private static InventorySource inventory(int port) {

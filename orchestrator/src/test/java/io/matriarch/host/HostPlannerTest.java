@@ -11,7 +11,7 @@ import static io.matriarch.host.Hosts.steps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.HostPlan;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class HostPlannerTest {
 
-    private static Plan plan(SurveyedHost... hosts) {
+    private static HostPlan plan(SurveyedHost... hosts) {
         return new HostPlanner(LAYOUT, List.of(hosts)).plan(hosts[0], KEY);
     }
 
@@ -44,7 +44,7 @@ final class HostPlannerTest {
 
     @Test
     void plansNothingForAReadyHost() {
-        assertThat(plan(ready(declared().getFirst()))).isEqualTo(Plan.NOTHING);
+        assertThat(plan(ready(declared().getFirst()))).isEqualTo(HostPlan.NOTHING);
     }
 
     @Test
@@ -119,7 +119,7 @@ final class HostPlannerTest {
                 .asString()
                 .startsWith("WARNING directories: pg_data /pg/data is not empty");
         assertThat(plan(ready(host, "exists|/pg/data|yes", "deployed|" + HOME + "|yes")))
-                .isEqualTo(Plan.NOTHING);
+                .isEqualTo(HostPlan.NOTHING);
     }
 
     @Test
@@ -146,7 +146,7 @@ final class HostPlannerTest {
                                 + " MATRIARCH_VIP_PG_1, /usr/sbin/ip address del 10.0.0.9/24 dev *,"
                                 + " /usr/bin/arping -U -c 2 -w 2 -I * 10.0.0.9\n"));
         assertThat(plan(ready(host, "sudo|ip address del 10.0.0.9/24 dev eth0|yes")))
-                .isEqualTo(Plan.NOTHING);
+                .isEqualTo(HostPlan.NOTHING);
     }
 
     @Test
@@ -156,7 +156,7 @@ final class HostPlannerTest {
 
         assertThat(steps(plan(ready(host, unreadable)))).containsExactly("write /etc/sudoers.d/matriarch-agent-pg-1");
         assertThat(plan(ready(host, unreadable, "sudo|/usr/bin/systemctl start matriarch-agent@pg-1.service|yes")))
-                .isEqualTo(Plan.NOTHING);
+                .isEqualTo(HostPlan.NOTHING);
     }
 
     @Test

@@ -3,9 +3,9 @@ package io.matriarch.host;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.NodeLayout;
-import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.HostPlan;
 import io.matriarch.host.internal.survey.Sidecar;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.inventory.InventoryParser;
@@ -80,8 +80,8 @@ public final class Hosts {
         return new SurveyedHost(host, HostFacts.parse(String.join("\n", facts).replace('|', '\t'), Duration.ZERO));
     }
 
-    public static List<String> steps(Plan plan) {
-        return plan.steps().stream().map(Step::description).toList();
+    public static List<String> steps(HostPlan plan) {
+        return plan.steps().stream().map(PrepareStep::description).toList();
     }
 
     /** The warnings and errors, each as {@code SEVERITY check: message}. */

@@ -3,7 +3,7 @@ package io.matriarch.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.host.internal.survey.HostSpec;
-import io.matriarch.host.internal.survey.Program;
+import io.matriarch.host.internal.survey.ProgramVersions;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ final class PlatformsTest {
 
     @Test
     void theManualHasTheVersionsThatDoctorChecks() throws IOException {
-        var rows = Stream.of(Program.values())
+        var rows = Stream.of(ProgramVersions.values())
                 .map(program -> "| %s | %s | %s | %s |\n"
                         .formatted(program.title, program.minimum, program.onDebian12, program.onDebian13));
 
@@ -28,7 +28,7 @@ final class PlatformsTest {
         assertThat(report(Hosts.ready(host, "version|pgbackrest|pgBackRest 2.0"), "pgbackrest"))
                 .singleElement()
                 .asString()
-                .contains("Matriarch needs %s or later".formatted(Program.PGBACKREST.minimum));
+                .contains("Matriarch needs %s or later".formatted(ProgramVersions.PGBACKREST.minimum));
     }
 
     @Test

@@ -6,7 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.http.javadsl.model.headers.Connection;
 import akka.http.javadsl.settings.ServerSettings;
 import com.typesafe.config.ConfigFactory;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.tls.CertificateAuthority;
 import io.matriarch.tls.TlsContexts;
 import io.matriarch.tls.TlsEndpoint;
@@ -39,7 +39,7 @@ class ConnectionsTest {
                     kit.system(),
                     ServerSettings.create(kit.system().settings().config()),
                     (request, _) -> CompletableFuture.completedStage(
-                            Answers.text(200, request.getUri().scheme() + filler)
+                            Responses.text(200, request.getUri().scheme() + filler)
                                     .addHeader(Connection.create("close"))));
             var port = connections
                     .bind("127.0.0.1", 0, Optional.of(endpoint::accepting))

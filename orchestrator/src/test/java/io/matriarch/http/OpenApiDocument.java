@@ -91,7 +91,7 @@ final class OpenApiDocument {
                                     ? reference("parameters/" + key(parameter))
                                     : parameter(parameter));
         }
-        if (route.acts()) {
+        if (route.isWrite()) {
             operation.set("requestBody", requestBody(route));
         }
         var responses = operation.putObject("responses");
@@ -141,9 +141,9 @@ final class OpenApiDocument {
         }
         var types = parameter.types().stream().map(schemas::of).toList();
         var first = types.getFirst();
-        parameter.least().ifPresent(limit -> Constraints.least(first, limit));
-        parameter.most().ifPresent(limit -> Constraints.most(first, limit));
-        parameter.usual().ifPresent(usual -> first.put("default", usual));
+        parameter.min().ifPresent(limit -> Constraints.least(first, limit));
+        parameter.max().ifPresent(limit -> Constraints.most(first, limit));
+        parameter.defaultValue().ifPresent(usual -> first.put("default", usual));
         if (parameter.types().contains(boolean.class)) {
             first.put("default", false);
         }

@@ -50,10 +50,10 @@ final class RouteRules {
                 .filter(parameter -> parameter.place() != Parameter.Place.PATH)
                 .sorted(Comparator.comparing(Parameter::place))
                 .forEach(all::add);
-        if (route.acts() && !route.secretResponse()) {
+        if (route.isWrite() && !route.secretResponse()) {
             all.add(Parameters.IDEMPOTENCY_KEY);
         }
-        if (route.acts()) {
+        if (route.isWrite()) {
             all.add(Parameters.REASON);
         }
         return all;
@@ -78,10 +78,10 @@ final class RouteRules {
         if (route.template().contains("{")) {
             statuses.add(404);
         }
-        if (route.acts()) {
+        if (route.isWrite()) {
             statuses.addAll(List.of(415, 422));
         }
-        if (route.acts() && route.needsClusters()) {
+        if (route.isWrite() && route.needsClusters()) {
             statuses.addAll(List.of(404, 409));
         }
         if (contract.parameters().contains(Parameters.IF_MATCH)) {

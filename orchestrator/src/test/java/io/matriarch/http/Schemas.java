@@ -1,16 +1,16 @@
 package io.matriarch.http;
 
 import io.matriarch.protocol.cluster.Rollout;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
-import io.matriarch.protocol.cluster.Standstill;
-import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.protocol.spec.Periphery;
-import io.matriarch.protocol.spec.OwnSettings;
-import io.matriarch.protocol.spec.Origin;
-import io.matriarch.protocol.spec.Interior;
-import io.matriarch.protocol.internal.discard.GivenUp;
-import io.matriarch.protocol.spec.Farewell;
-import io.matriarch.protocol.cluster.Adoption;
+import io.matriarch.protocol.spec.VirtualIpSpec;
+import io.matriarch.protocol.cluster.FailoverBlockedReason;
+import io.matriarch.protocol.spec.RestoreSpec;
+import io.matriarch.protocol.spec.SidecarSettings;
+import io.matriarch.protocol.spec.InstanceOverrides;
+import io.matriarch.protocol.spec.PitrSource;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
+import io.matriarch.protocol.spec.PendingDrop;
+import io.matriarch.protocol.cluster.JournalRecovery;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -38,17 +38,17 @@ final class Schemas {
 
     /** A released schema keeps its name, although its type has another. */
     private static final Map<Class<?>, String> RELEASED_NAMES = Map.ofEntries(
-            Map.entry(Adoption.class, "Adoption"),
-            Map.entry(Farewell.class, "Farewell"),
-            Map.entry(GivenUp.class, "GivenUp"),
-            Map.entry(Interior.class, "Interior"),
-            Map.entry(Origin.class, "Origin"),
-            Map.entry(OwnSettings.class, "OwnSettings"),
-            Map.entry(Periphery.class, "Periphery"),
-            Map.entry(Restoration.class, "Restoration"),
-            Map.entry(Standstill.class, "Standstill"),
-            Map.entry(VirtualAddressSpec.class, "VirtualAddressSpec"),
-            Map.entry(Rollout.Turn.class, "Turn"));
+            Map.entry(JournalRecovery.class, "Adoption"),
+            Map.entry(PendingDrop.class, "Farewell"),
+            Map.entry(DiscardableWal.class, "GivenUp"),
+            Map.entry(DatabaseSettings.class, "Interior"),
+            Map.entry(PitrSource.class, "Origin"),
+            Map.entry(InstanceOverrides.class, "OwnSettings"),
+            Map.entry(SidecarSettings.class, "Periphery"),
+            Map.entry(RestoreSpec.class, "Restoration"),
+            Map.entry(FailoverBlockedReason.class, "Standstill"),
+            Map.entry(VirtualIpSpec.class, "VirtualAddressSpec"),
+            Map.entry(Rollout.Step.class, "Turn"));
 
     private static final JsonMapper JSON = WireJson.lenient();
 

@@ -1,6 +1,6 @@
 package io.matriarch.http;
 
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.internal.condition.Condition.Code;
 import io.matriarch.testing.GeneratedPage;
@@ -58,7 +58,7 @@ final class StatesReferenceTest {
                                         state -> state.name().toLowerCase(Locale.ROOT),
                                         StatesReferenceTest::meaning),
                                 GeneratedPage.head("note", "meaning")
-                                        + rows(Ailment.values(), Ailment::words, StatesReferenceTest::meaning),
+                                        + rows(HealthCondition.values(), HealthCondition::words, StatesReferenceTest::meaning),
                                 GeneratedPage.head("code", "meaning")
                                         + rows(Code.values(), Code::word, StatesReferenceTest::meaning)));
     }
@@ -85,7 +85,7 @@ final class StatesReferenceTest {
         };
     }
 
-    private static String meaning(Ailment ailment) {
+    private static String meaning(HealthCondition ailment) {
         return switch (ailment) {
             case COMMITS_HANG -> "Commits do not return, although they wait only for the local disk.";
             case COMMITS_WAIT -> "Too few standbys acknowledge commits.";

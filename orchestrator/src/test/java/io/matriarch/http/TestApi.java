@@ -27,7 +27,7 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.repository.internal.RepositoryHosts;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import io.matriarch.testing.FakeClusters;
 import io.matriarch.testing.FakeTokens;
 import io.matriarch.testing.MemorySecrets;
@@ -56,7 +56,7 @@ public final class TestApi implements AutoCloseable {
     public static final InstanceId TWO = CLUSTER.instance(2);
     public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    private static final CertificateAuthority CA = CertificateAuthority.create("test", START, SecureChance.system());
+    private static final CertificateAuthority CA = CertificateAuthority.create("test", START, SecureRandoms.system());
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public final FakeClusters clusters;

@@ -20,14 +20,14 @@ final class BackupOptionsReaderTest {
     }
 
     private static BackupSpec backups(String... variables) {
-        return settings(variables).around().backups().orElseThrow();
+        return settings(variables).sidecars().backups().orElseThrow();
     }
 
     private static List<String> lines(DeclaredCluster cluster, int repository) {
         return BackrestOptions.lines(
                 "",
                 BackrestOptions.inFile(
-                        cluster.spec().settings().around().backups().orElseThrow(),
+                        cluster.spec().settings().sidecars().backups().orElseThrow(),
                         cluster.backupSecrets(),
                         repository));
     }

@@ -41,10 +41,10 @@ final class ClusterDefaultsTest {
 
         assertThat(warnings(inventory)).isEmpty();
         assertThat(settings.value(NamedSetting.DATA)).contains("/fast/orders");
-        assertThat(settings.around().backups().orElseThrow().directory()).contains("/large/orders");
+        assertThat(settings.sidecars().backups().orElseThrow().directory()).contains("/large/orders");
         assertThat(settings.value(NamedSetting.LC_COLLATE)).contains("de_DE.UTF-8");
         assertThat(settings.roles()).isEmpty();
-        assertThat(settings.inside().access().toString()).contains("method=md5");
+        assertThat(settings.databaseSettings().access().toString()).contains("method=md5");
         assertThat(new DefaultParameters(settings).withDeclared())
                 .containsEntry("random_page_cost", "4")
                 .containsEntry("io_method", "io_uring")
@@ -72,8 +72,8 @@ final class ClusterDefaultsTest {
                 .containsExactly(new PlanStep.Unchanged(ORDERS).sentence());
         assertThat(warnings(read(state, NINE, USERS))).hasSize(9);
         assertThat(spec(read(removed, NINE, USERS)).settings()).isEqualTo(state.settings());
-        assertThat(spec(read(removed, PIGSTY, NINE, USERS)).settings().around().backups())
-                .isEqualTo(state.settings().around().backups());
+        assertThat(spec(read(removed, PIGSTY, NINE, USERS)).settings().sidecars().backups())
+                .isEqualTo(state.settings().sidecars().backups());
         assertThat(spec(read(NEW, "pg_defaults: none", NINE, USERS)).settings())
                 .as("with an empty journal")
                 .isEqualTo(state.settings());

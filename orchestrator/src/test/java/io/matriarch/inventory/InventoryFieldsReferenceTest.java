@@ -6,7 +6,7 @@ import io.matriarch.inventory.internal.backup.RepositoryReader;
 import io.matriarch.inventory.internal.catalog.RoleReader;
 import io.matriarch.inventory.internal.backup.PassedOptions;
 import io.matriarch.inventory.internal.catalog.DatabaseReader;
-import io.matriarch.inventory.internal.backup.OriginReader;
+import io.matriarch.inventory.internal.backup.PitrReader;
 import io.matriarch.testing.GeneratedPage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -112,8 +112,8 @@ final class InventoryFieldsReferenceTest {
         var repository = new ArrayList<>(RepositoryReader.KNOWN);
         repository.removeAll(passed);
         repository.removeAll(PassedOptions.REFUSED_OF_REPOSITORY);
-        var recovery = new ArrayList<>(OriginReader.KEYS);
-        recovery.addAll(OriginReader.TARGETS);
+        var recovery = new ArrayList<>(PitrReader.KEYS);
+        recovery.addAll(PitrReader.TARGETS);
 
         GeneratedPage.assertCurrent(
                 "inventory-fields.md", getClass().getSimpleName() + " and the inventory's readers", """
@@ -155,12 +155,12 @@ final class InventoryFieldsReferenceTest {
 
             `pgbackrest_options` takes these global options: %s.
             """.formatted(
-                                names(RoleReader.LATER),
-                                table(USERS, RoleReader.ACTED_ON),
-                                names(DatabaseReader.LATER),
-                                table(DATABASES, DatabaseReader.ACTED_ON),
+                                names(RoleReader.UNSUPPORTED),
+                                table(USERS, RoleReader.SUPPORTED),
+                                names(DatabaseReader.UNSUPPORTED),
+                                table(DATABASES, DatabaseReader.SUPPORTED),
                                 table(RULES, AccessReader.FIELDS),
-                                table(SERVICES, ServiceReader.ACTED_ON),
+                                table(SERVICES, ServiceReader.SUPPORTED),
                                 table(RECOVERY, recovery),
                                 table(REPOSITORY, repository),
                                 names(passed.stream().sorted().toList()),

@@ -22,18 +22,18 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DefaultPrivilege;
 import io.matriarch.protocol.spec.DnsSpec;
 import io.matriarch.protocol.spec.DnsSpec.Target;
-import io.matriarch.protocol.spec.Farewell;
+import io.matriarch.protocol.spec.PendingDrop;
 import io.matriarch.protocol.spec.LogsSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.PitrSource;
 import io.matriarch.protocol.spec.ParameterChange;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.protocol.spec.TuningSpec;
-import io.matriarch.service.AtVirtualAddress;
+import io.matriarch.service.VirtualIpServices;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ class InventorySettingsTest {
         var settings = orders().spec().settings();
         assertThat(settings)
                 .isEqualTo(ClusterSettings.defaults()
-                        .withBounds(ClusterSettings.DEFAULT_RTO, 0)
+                        .withRtoAndRpo(ClusterSettings.DEFAULT_RTO, 0)
                         .withNamed(new TreeMap<>(Map.of(
                                 "pg_sync_strict",
                                 "false",
@@ -84,8 +84,8 @@ class InventorySettingsTest {
                                 "true",
                                 "pg_replica_max_lag",
                                 "30s")))
-                        .withPeriphery(settings.around())
-                        .withInterior(settings.inside()));
+                        .withPeriphery(settings.sidecars())
+                        .withInterior(settings.databaseSettings()));
     }
 
     @Test
@@ -144,11 +144,11 @@ class InventorySettingsTest {
 
     @Test
     void tunesServersForWhatIsDeclaredAndForTransactionsOtherwise() {
-        assertThat(orders().spec().settings().inside().tuning()).contains(TuningSpec.USUAL);
+        assertThat(orders().spec().settings().databaseSettings().tuning()).contains(TuningSpec.DEFAULT);
         assertThat(orders("pg_conf: olap", "pg_shared_buffer_ratio: .4")
                         .spec()
                         .settings()
-                        .inside()
+                        .databaseSettings()
                         .tuning())
                 .contains(new TuningSpec(TuningSpec.Kind.OLAP, 0.4));
         assertNotices(accepted(ordersWith("pg_conf: own.yml")), Kind.ADJUSTED)
@@ -157,7 +157,7 @@ class InventorySettingsTest {
 
     @Test
     void givesEachClusterTheFourServicesOfTheDocuments() {
-        var services = orders().spec().settings().around().services();
+        var services = orders().spec().settings().sidecars().services();
         assertThat(services.stream().map(service -> service.suffix() + " " + service.port() + " " + service.check()))
                 .containsExactly(
                         "primary 5433 /primary",
@@ -168,12 +168,12 @@ class InventorySettingsTest {
 
     @Test
     void hasExportersUnlessTheyAreNotWanted() {
-        assertThat(orders().spec().settings().around().metrics())
+        assertThat(orders().spec().settings().sidecars().metrics())
                 .contains(new MetricsSpec(Optional.of(9630), Optional.of(9631), Optional.empty()));
         assertThat(orders("pg_exporter_port: 9187", "pgbouncer_exporter_enabled: false")
                         .spec()
                         .settings()
-                        .around()
+                        .sidecars()
                         .metrics())
                 .contains(new MetricsSpec(Optional.of(9187), Optional.empty(), Optional.empty()));
     }
@@ -181,16 +181,16 @@ class InventorySettingsTest {
     @Test
     void beginsWithTheDataOfAnotherClusterWhereItIsSaid() {
         assertThat(originWith("pg_pitr: { cluster: pg-meta, time: '2026-01-02 03:04:05+01', set: latest }"))
-                .contains(new Origin(
+                .contains(new PitrSource(
                                 new ClusterName("pg-meta"),
-                                Restoration.to(new RecoveryTarget.Moment(Instant.parse("2026-01-02T02:04:05Z"))),
+                                RestoreSpec.to(new RecoveryTarget.Moment(Instant.parse("2026-01-02T02:04:05Z"))),
                                 Optional.empty(),
                                 Optional.empty())
                         .withWorkers(false));
         assertThat(originWith("pg_pitr: { xid: 4711, exclusive: true, timeline: 3 }"))
-                .contains(new Origin(
+                .contains(new PitrSource(
                                 new ClusterName("orders"),
-                                new Restoration(
+                                new RestoreSpec(
                                         new RecoveryTarget.Transaction(4711),
                                         Optional.empty(),
                                         Optional.of(new Timeline(3)),
@@ -198,22 +198,22 @@ class InventorySettingsTest {
                                 Optional.empty(),
                                 Optional.empty())
                         .withWorkers(false));
-        assertThat(originWith("pg_pitr: { archive: false }").map(Origin::archives))
+        assertThat(originWith("pg_pitr: { archive: false }").map(PitrSource::archives))
                 .contains(false);
-        assertThat(originWith("pg_pitr: {}").map(Origin::runsWorkers)).contains(false);
+        assertThat(originWith("pg_pitr: {}").map(PitrSource::runsWorkers)).contains(false);
         assertThat(originWith("pg_pitr: { workers: true }"))
-                .contains(new Origin(
+                .contains(new PitrSource(
                         new ClusterName("orders"),
-                        Restoration.to(new RecoveryTarget.EndOfWal()),
+                        RestoreSpec.to(new RecoveryTarget.EndOfWal()),
                         Optional.empty(),
                         Optional.empty()));
     }
 
-    private static Optional<Origin> originWith(String line) {
+    private static Optional<PitrSource> originWith(String line) {
         return orders("pgbackrest_method: local", line)
                 .spec()
                 .settings()
-                .inside()
+                .databaseSettings()
                 .origin();
     }
 
@@ -239,12 +239,12 @@ class InventorySettingsTest {
 
     @Test
     void sendsLogsWhereItIsTold() {
-        assertThat(orders().spec().settings().around().logs()).isEmpty();
+        assertThat(orders().spec().settings().sidecars().logs()).isEmpty();
         for (var path : List.of("", "/", "/loki/api/v1/push")) {
             assertThat(orders("loki_endpoint: http://10.10.10.10:3100" + path)
                             .spec()
                             .settings()
-                            .around()
+                            .sidecars()
                             .logs())
                     .contains(new LogsSpec("http://10.10.10.10:3100", 9080));
         }
@@ -252,7 +252,7 @@ class InventorySettingsTest {
 
     @Test
     void hasTheNamesThatItIsGiven() {
-        assertThat(orders().spec().settings().around().dns()).isEmpty();
+        assertThat(orders().spec().settings().sidecars().dns()).isEmpty();
         assertThat(dnsWith("pg_dns_target: auto", "pg_dns_suffix: ''")).isEmpty();
         assertThat(dnsWith("pg_dns_target: primary", "pg_dns_suffix: db.example.org"))
                 .contains(new DnsSpec(".db.example.org", Target.LEADER, Optional.empty()));
@@ -292,24 +292,24 @@ class InventorySettingsTest {
     }
 
     private static String listening(NodeAddress own, String... lines) {
-        return orders(lines).spec().settings().around().listenAddresses(own, List.of(own, new NodeAddress("10.1.0.2")));
+        return orders(lines).spec().settings().sidecars().listenAddresses(own, List.of(own, new NodeAddress("10.1.0.2")));
     }
 
     /** Two cannot have the same port of an address. */
     @Test
     void theBalancerLeavesTheServersPortToAServerThatListensEverywhere() {
         var virtual = new String[] {"pg_vip_enabled: true", "pg_vip_address: 10.1.0.99/24", "pg_listen: '${ip}'"};
-        assertThat(AtVirtualAddress.of(orders(virtual).spec().settings()))
+        assertThat(VirtualIpServices.of(orders(virtual).spec().settings()))
                 .extracting(ServiceSpec::port)
                 .containsExactly(5432, 6432);
         virtual[2] = "pg_listen: 0.0.0.0";
-        assertThat(AtVirtualAddress.of(orders(virtual).spec().settings()))
+        assertThat(VirtualIpServices.of(orders(virtual).spec().settings()))
                 .extracting(ServiceSpec::port)
                 .containsExactly(6432);
     }
 
     private static Optional<DnsSpec> dnsWith(String... lines) {
-        return orders(lines).spec().settings().around().dns();
+        return orders(lines).spec().settings().sidecars().dns();
     }
 
     @Test
@@ -317,7 +317,7 @@ class InventorySettingsTest {
         var services = orders("""
             pg_services: [ { name: standby, port: 5435, dest: postgres, check: /sync, selector: "[]",
               backup: "[? pg_role == `primary`]", maxconn: 30 }, { name: default, port: 5439, check: /primary } ]\
-            """).spec().settings().around();
+            """).spec().settings().sidecars();
         assertThat(services.services()).hasSize(5);
         assertThat(services.service("default").orElseThrow().port()).isEqualTo(5439);
         assertThat(services.service("standby").orElseThrow().backup()).contains("[? pg_role == `primary`]");
@@ -500,7 +500,7 @@ class InventorySettingsTest {
         var inside = orders(name, "pg_hba_rules: [{ user: '${repl}', db: all, addr: 10.7.0.0/16, auth: pwd }]")
                 .spec()
                 .settings()
-                .inside();
+                .databaseSettings();
         assertThat(inside.replicationRole()).isEqualTo(new RoleName("repl"));
         assertThat(inside.access().orElseThrow().rules())
                 .flatExtracting(AccessRule::lines)
@@ -541,7 +541,7 @@ class InventorySettingsTest {
                 .hasValueSatisfying(role -> assertThat(role.superuser()).isTrue());
         assertThat(settings.role(monitor))
                 .hasValueSatisfying(role -> assertThat(role.memberOf()).containsExactly(new RoleName("pg_monitor")));
-        assertThat(settings.around().pooler().orElseThrow().users())
+        assertThat(settings.sidecars().pooler().orElseThrow().users())
                 .extracting(PoolerSpec.PooledUser::name)
                 .containsExactly(administrator, monitor);
     }
@@ -604,21 +604,21 @@ class InventorySettingsTest {
                 .settings();
 
         assertThat(settings.roles()).extracting(role -> role.name().value()).containsExactly("dbrole_readonly", "a");
-        var details = settings.role(new RoleName("a")).orElseThrow().more();
+        var details = settings.role(new RoleName("a")).orElseThrow().detailsOrNone();
         assertThat(details.validUntil()).contains(Instant.parse("2030-12-31T00:00:00Z"));
         assertThat(details.parameters()).isEqualTo(Map.of("work_mem", "8MB"));
-        assertThat(settings.inside().privileges())
+        assertThat(settings.databaseSettings().privileges())
                 .containsExactly(new DefaultPrivilege(
                         List.of("USAGE", "SELECT", "UPDATE"),
                         DefaultPrivilege.Objects.SEQUENCES,
                         new RoleName("dbrole_readonly")));
-        assertThat(settings.inside().farewells())
-                .containsExactly(Farewell.to(Farewell.Kind.DATABASE, "old"), Farewell.to(Farewell.Kind.ROLE, "b"));
+        assertThat(settings.databaseSettings().farewells())
+                .containsExactly(PendingDrop.of(PendingDrop.Kind.DATABASE, "old"), PendingDrop.of(PendingDrop.Kind.ROLE, "b"));
         var shop = settings.databases().getFirst();
         assertThat(shop.schemas()).containsExactly("monitor", "s");
         assertThat(shop.extensions()).containsExactly("pg_stat_statements", "hstore", "ltree");
-        assertThat(shop.more().extensionSchemas()).isEqualTo(Map.of("pg_stat_statements", "monitor", "hstore", "s"));
-        assertThat(shop.more().connect()).contains(true);
+        assertThat(shop.detailsOrNone().extensionSchemas()).isEqualTo(Map.of("pg_stat_statements", "monitor", "hstore", "s"));
+        assertThat(shop.detailsOrNone().connect()).contains(true);
         assertThat(settings.databases())
                 .extracting(database -> database.name().value())
                 .containsExactly("shop", "template1", "postgres");
@@ -676,11 +676,11 @@ class InventorySettingsTest {
             "pg_users: [{ name: app, password: x }, { name: batch, password: x, pgbouncer: false }]",
             "pg_databases: [{ name: shop, pool_auth_user: app }, { name: till }]"
         };
-        assertThat(orders(lines).spec().settings().askers()).isEmpty();
+        assertThat(orders(lines).spec().settings().poolerAuthUsers()).isEmpty();
         assertThat(orders(lines[0], lines[1], "pgbouncer_auth_query: true")
                         .spec()
                         .settings()
-                        .askers())
+                        .poolerAuthUsers())
                 .isEqualTo(Map.of(
                         new DatabaseName("shop"), new RoleName("app"),
                         new DatabaseName("till"), new RoleName("dbuser_monitor")));

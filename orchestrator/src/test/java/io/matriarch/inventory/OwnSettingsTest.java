@@ -26,8 +26,8 @@ class OwnSettingsTest {
         assertThat(spec.settings().parameters()).isEqualTo(Map.of("work_mem", "8MB", "jit", "off"));
         assertThat(on(2, spec)).isSameAs(spec.settings());
         assertThat(on(3, spec).parameters()).isEqualTo(Map.of("work_mem", "1GB"));
-        assertThat(on(3, spec).parameterMark()).isNotEqualTo(spec.settings().parameterMark());
-        assertThat(on(3, spec).contentsMark()).isEqualTo(spec.settings().contentsMark());
+        assertThat(on(3, spec).parameterDigest()).isNotEqualTo(spec.settings().parameterDigest());
+        assertThat(on(3, spec).databaseObjectsDigest()).isEqualTo(spec.settings().databaseObjectsDigest());
     }
 
     @Test
@@ -48,8 +48,8 @@ class OwnSettingsTest {
 
         assertThat(titles(on(1, spec))).containsExactly("usual", "ours");
         assertThat(titles(on(2, spec))).containsExactly("usual", "mine");
-        assertThat(on(2, spec).contentsMark()).isNotEqualTo(spec.settings().contentsMark());
-        assertThat(on(2, spec).parameterMark()).isEqualTo(spec.settings().parameterMark());
+        assertThat(on(2, spec).databaseObjectsDigest()).isNotEqualTo(spec.settings().databaseObjectsDigest());
+        assertThat(on(2, spec).parameterDigest()).isEqualTo(spec.settings().parameterDigest());
     }
 
     @Test
@@ -64,8 +64,8 @@ class OwnSettingsTest {
     void thePoolerOfAHostHasItsRules() {
         var spec = spec(2, "pgb_hba_rules: [{ title: mine, user: all, db: all, addr: world, auth: pwd }]");
 
-        assertThat(on(1, spec).around().pooler().flatMap(PoolerSpec::access)).isEmpty();
-        assertThat(on(2, spec).around().pooler().flatMap(PoolerSpec::access)).isPresent();
+        assertThat(on(1, spec).sidecars().pooler().flatMap(PoolerSpec::access)).isEmpty();
+        assertThat(on(2, spec).sidecars().pooler().flatMap(PoolerSpec::access)).isPresent();
     }
 
     /** Whether there is one is its cluster's matter. */
@@ -74,8 +74,8 @@ class OwnSettingsTest {
         var rules = "pgb_hba_rules: [{ title: ours, user: all, db: all, addr: intra, auth: pwd }]";
         var spec = spec(2, "pgbouncer_enabled: false", rules);
 
-        assertThat(on(2, spec).around().pooler()).isEqualTo(on(1, spec).around().pooler());
-        assertThat(on(1, spec).around().pooler().flatMap(PoolerSpec::access)).isPresent();
+        assertThat(on(2, spec).sidecars().pooler()).isEqualTo(on(1, spec).sidecars().pooler());
+        assertThat(on(1, spec).sidecars().pooler().flatMap(PoolerSpec::access)).isPresent();
     }
 
     /** A standby does not start with a lower value than its primary's, and any member can become the primary. */
@@ -123,7 +123,7 @@ class OwnSettingsTest {
     }
 
     private static Iterable<String> titles(ClusterSettings settings) {
-        return settings.inside().access().map(AccessSpec::rules).stream()
+        return settings.databaseSettings().access().map(AccessSpec::rules).stream()
                 .flatMap(rules -> rules.stream().map(AccessRule::title))
                 .toList();
     }

@@ -83,7 +83,7 @@ class RolesAndDatabasesTest {
                 .settings()
                 .databases();
 
-        var details = databases.getFirst().more();
+        var details = databases.getFirst().detailsOrNone();
         assertThat(details.creation())
                 .contains(
                         new Creation(Optional.of(Creation.Strategy.FILE_COPY), Optional.of("fast"), Optional.empty()));

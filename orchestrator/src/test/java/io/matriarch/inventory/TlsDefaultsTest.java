@@ -11,7 +11,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.OwnSettings;
+import io.matriarch.protocol.spec.InstanceOverrides;
 import io.matriarch.protocol.spec.ParameterChange;
 import io.matriarch.protocol.spec.PoolerSpec;
 import java.time.Instant;
@@ -73,7 +73,7 @@ class TlsDefaultsTest {
 
         var own = decided(Map.of(), "pg_parameters: { ssl_cert_file: /etc/db.crt }", "pgbouncer_sslmode: disable");
 
-        assertThat(settings(own).around().pooler().flatMap(PoolerSpec::encryption))
+        assertThat(settings(own).sidecars().pooler().flatMap(PoolerSpec::encryption))
                 .contains(PoolerSpec.Encryption.DISABLED);
         assertNotices(own, Kind.ADJUSTED)
                 .anyMatch(notice -> notice.contains("encrypted but not verified"))
@@ -84,7 +84,7 @@ class TlsDefaultsTest {
     void aHostWithSettingsOfItsOwnFollowsItsCluster() {
         var host =
                 Inventories.orders("ansible_port: 2222", "pg_tls: false").spec().settings();
-        var own = OwnSettings.of(host, OF_THE_LAST_RELEASE);
+        var own = InstanceOverrides.of(host, OF_THE_LAST_RELEASE);
 
         assertThat(own.over(settings(decided(Map.of()))).usesTls()).isTrue();
     }

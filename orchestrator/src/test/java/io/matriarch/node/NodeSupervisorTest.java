@@ -49,7 +49,7 @@ class NodeSupervisorTest {
 
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
     private final ManualTime time = ManualTime.get(kit.system());
-    private final TestProbe<NodeNews> parent = kit.createTestProbe(NodeNews.class);
+    private final TestProbe<NodeEvent> parent = kit.createTestProbe(NodeEvent.class);
     private final FakeConnector world = new FakeConnector();
     private final ActorRef<NodeCommand> supervisor =
             kit.spawn(NodeSupervisor.reportingTo(profile("10.0.0.1"), world, SHORTEST, parent.ref()::tell));
@@ -62,9 +62,9 @@ class NodeSupervisorTest {
     @Test
     void connectsAtOnceAndTellsOfEachStep() {
         link(1).progress("uploading the agent");
-        parent.expectMessage(new NodeNews.Progress(INSTANCE, "uploading the agent"));
+        parent.expectMessage(new NodeEvent.Progress(INSTANCE, "uploading the agent"));
         link(1).attach();
-        parent.expectMessage(new NodeNews.Attached(INSTANCE));
+        parent.expectMessage(new NodeEvent.Attached(INSTANCE));
     }
 
     @Test
@@ -84,7 +84,7 @@ class NodeSupervisorTest {
     void addsNoLongerPauseToAttemptsThatHaveWaitedForTheHost() {
         for (var attempt = 1; attempt <= 5; attempt++) {
             link(attempt).progress("connecting");
-            parent.expectMessage(new NodeNews.Progress(INSTANCE, "connecting"));
+            parent.expectMessage(new NodeEvent.Progress(INSTANCE, "connecting"));
             time.timePasses(Duration.ofSeconds(3));
             link(attempt).lose(Reach.HOST_UNREACHABLE, "connecting failed: No route to host");
             parent.receiveMessage();
@@ -131,7 +131,7 @@ class NodeSupervisorTest {
         supervisor.tell(new NodeCommand.Perform(OPERATION, EPOCH, Work.REINIT, Optional.empty()));
         attached(1);
         link(1).say(new FromAgent.Rejected(Optional.of(OPERATION), "never on a primary"));
-        parent.expectMessage(new NodeNews.Rejected(INSTANCE, Optional.of(OPERATION), "never on a primary"));
+        parent.expectMessage(new NodeEvent.Rejected(INSTANCE, Optional.of(OPERATION), "never on a primary"));
         lost(1, Reach.HOST_UNREACHABLE);
         time.timePasses(Duration.ofMillis(100));
         attached(2);
@@ -170,7 +170,7 @@ class NodeSupervisorTest {
     void tellsOfAStaleEpoch() {
         attached(1);
         link(1).say(new FromAgent.StaleEpoch(new Epoch(3), new Epoch(4)));
-        parent.expectMessage(new NodeNews.StaleEpoch(INSTANCE, new Epoch(3), new Epoch(4)));
+        parent.expectMessage(new NodeEvent.StaleEpoch(INSTANCE, new Epoch(3), new Epoch(4)));
     }
 
     @Test
@@ -212,7 +212,7 @@ class NodeSupervisorTest {
 
         probed(MOST_OF_SILENCE, 1).accept(false);
 
-        assertThat(parent.expectMessageClass(NodeNews.Detached.class).reach()).isEqualTo(Reach.HOST_UNREACHABLE);
+        assertThat(parent.expectMessageClass(NodeEvent.Detached.class).reach()).isEqualTo(Reach.HOST_UNREACHABLE);
         assertThat(link(1).sent).containsExactly(new ToAgent.RequestReport());
         assertThat(link(1).closed).isTrue();
         opensAfter(Duration.ofMillis(100), 2);
@@ -231,7 +231,7 @@ class NodeSupervisorTest {
         opensAfter(Duration.ofMillis(500), 2);
         parent.expectNoMessage(Duration.ofMillis(100));
         time.timePasses(Duration.ofSeconds(1));
-        assertThat(parent.expectMessageClass(NodeNews.Detached.class).reach()).isEqualTo(Reach.AGENT_UNREACHABLE);
+        assertThat(parent.expectMessageClass(NodeEvent.Detached.class).reach()).isEqualTo(Reach.AGENT_UNREACHABLE);
     }
 
     @Test
@@ -278,7 +278,7 @@ class NodeSupervisorTest {
     void doesNotListenToALinkThatItGaveUp() {
         attached(1);
         probed(MOST_OF_SILENCE, 1).accept(false);
-        parent.expectMessageClass(NodeNews.Detached.class);
+        parent.expectMessageClass(NodeEvent.Detached.class);
         link(1).say(report());
         link(1).lose(Reach.HOST_UNREACHABLE);
         parent.expectNoMessage(Duration.ofMillis(100));
@@ -287,9 +287,9 @@ class NodeSupervisorTest {
     @Test
     void givesUpAConnectorThatHasStalled() {
         link(1).progress("connected");
-        parent.expectMessageClass(NodeNews.Progress.class);
+        parent.expectMessageClass(NodeEvent.Progress.class);
         time.timePasses(Duration.ofMinutes(2));
-        parent.expectMessageClass(NodeNews.Detached.class);
+        parent.expectMessageClass(NodeEvent.Detached.class);
         assertThat(link(1).closed).isTrue();
     }
 
@@ -338,7 +338,7 @@ class NodeSupervisorTest {
         assertThat(world.links).hasSize(1);
 
         world.fences.getFirst().accept(new FenceOutcome.Fenced());
-        parent.expectMessage(new NodeNews.FenceEnded(INSTANCE, new FenceOutcome.Fenced()));
+        parent.expectMessage(new NodeEvent.FenceEnded(INSTANCE, new FenceOutcome.Fenced()));
         attached(2);
         assertThat(link(2).sent).as("nothing may bring the old server back").isEmpty();
     }
@@ -348,7 +348,7 @@ class NodeSupervisorTest {
         supervisor.tell(new NodeCommand.Fence());
         Eventually.within(LIMIT, () -> world.fences.size() == 1);
         world.fences.getFirst().accept(new FenceOutcome.TimedOut());
-        parent.expectMessage(new NodeNews.FenceEnded(INSTANCE, new FenceOutcome.TimedOut()));
+        parent.expectMessage(new NodeEvent.FenceEnded(INSTANCE, new FenceOutcome.TimedOut()));
     }
 
     @Test
@@ -387,24 +387,24 @@ class NodeSupervisorTest {
 
     private void attached(int number) {
         link(number).attach();
-        parent.expectMessage(new NodeNews.Attached(INSTANCE));
+        parent.expectMessage(new NodeEvent.Attached(INSTANCE));
     }
 
     private void reported(int number, AgentReport.Outcome... outcomes) {
         link(number).say(report(outcomes));
-        parent.expectMessageClass(NodeNews.Reported.class);
+        parent.expectMessageClass(NodeEvent.Reported.class);
     }
 
     /** News for the parent. */
     private void lost(int number, Reach reach) {
         link(number).lose(reach);
-        parent.expectMessage(new NodeNews.Detached(INSTANCE, reach, "so it was told"));
+        parent.expectMessage(new NodeEvent.Detached(INSTANCE, reach, "so it was told"));
     }
 
     /** No news: a step on a way that the parent knows to be closed. */
     private void failed(int number) {
         link(number).lose(Reach.HOST_UNREACHABLE);
-        parent.expectMessage(new NodeNews.Progress(INSTANCE, "so it was told"));
+        parent.expectMessage(new NodeEvent.Progress(INSTANCE, "so it was told"));
     }
 
     private void opensAfter(Duration delay, int number) {

@@ -45,9 +45,9 @@ final class TextInDnsIT {
         Function<List<String>, String> records =
                 some -> "dns_records: " + sequence(some, (name, _) -> yaml("192.0.2.1 " + name));
         Function<List<String>, String> suffix = one -> "pg_dns_suffix: " + yaml(one.getFirst());
-        var hosts = new StringBuilder(HostNames.of(state(services.apply(accepted(texts, services)))));
-        hosts.append(HostNames.others(List.of(state(records.apply(accepted(texts, records))))));
-        accepted(texts, suffix).forEach(one -> hosts.append(HostNames.of(state(suffix.apply(List.of(one))))));
+        var hosts = new StringBuilder(DnsRecords.of(state(services.apply(accepted(texts, services)))));
+        hosts.append(DnsRecords.others(List.of(state(records.apply(accepted(texts, records))))));
+        accepted(texts, suffix).forEach(one -> hosts.append(DnsRecords.of(state(suffix.apply(List.of(one))))));
 
         var lines = hosts.toString()
                 .lines()

@@ -111,7 +111,7 @@ class AgentChannelIT {
     @Test
     void deliversWhatArrivedBeforeItListened() throws Exception {
         write(line("first") + line("second"));
-        assertThat(channel.receive()).isEqualTo(new Inbound.Said(message("first")));
+        assertThat(channel.receive()).isEqualTo(new Inbound.Received(message("first")));
 
         var _ = threads.submit(() -> channel.listen(received::add));
 

@@ -48,7 +48,7 @@ final class ConfigurationGuardTest {
     private static final InstanceId FIRST = CLUSTER.instance(1);
     private static final InstanceId SECOND = CLUSTER.instance(2);
     private static final ClusterSettings OLD = ClusterSettings.defaults();
-    private static final ClusterSettings NEW = OLD.withBounds(OLD.rto(), 0);
+    private static final ClusterSettings NEW = OLD.withRtoAndRpo(OLD.rto(), 0);
     private static final ToAgent ASSIGN = new ToAgent.Assign(new Assignment.Rest(new Epoch(1)));
 
     private final SecretStore secrets = new MemorySecrets();
@@ -153,7 +153,7 @@ final class ConfigurationGuardTest {
 
     @Test
     void aDamagedFileIsNoEvidence() {
-        assertThat(HostConfiguration.of(new Answer(Optional.of(0), "modified 1\nconfig {\"inst", "")))
+        assertThat(HostConfiguration.of(new ScriptOutput(Optional.of(0), "modified 1\nconfig {\"inst", "")))
                 .isEmpty();
     }
 
@@ -189,7 +189,7 @@ final class ConfigurationGuardTest {
 
     private AgentConfigs inspecting(SecretStore store, ClusterSettings settings, AgentConfig onHost) {
         var configs = configs(store);
-        var answer = new Answer(Optional.of(0), "modified 1\nconfig " + ProtocolJson.write(onHost) + "\n", "");
+        var answer = new ScriptOutput(Optional.of(0), "modified 1\nconfig " + ProtocolJson.write(onHost) + "\n", "");
         configs.guard().inspect(profile(FIRST, settings), HostConfiguration.of(answer));
         return configs;
     }

@@ -36,7 +36,7 @@ public record LocalRepositoryHosts(OsAccount account, Path home) {
         }
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
-        var reply = SshRepositoryHosts.reply(new Answer(Optional.of(0), output, ""));
+        var reply = SshRepositoryHosts.reply(new ScriptOutput(Optional.of(0), output, ""));
         return check.judge("herd.yml", List.of(new RepositoryCheck.Result(probe, reply)), Instant.now());
     }
 }

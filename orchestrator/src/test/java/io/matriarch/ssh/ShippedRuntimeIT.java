@@ -136,7 +136,7 @@ class ShippedRuntimeIT {
         assertThat(second.attached().processId()).isPositive();
     }
 
-    private static Path mappedCache(Heard heard) throws IOException {
+    private static Path mappedCache(RecordedLink heard) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + heard.attached().processId() + "/maps")).stream()
                 .filter(line -> line.endsWith("/agent.aot"))
                 .map(line -> Path.of(line.substring(line.indexOf('/'))))
@@ -213,11 +213,11 @@ class ShippedRuntimeIT {
         return Files.readString(SHIPPED.resolve("architecture")).strip();
     }
 
-    private static Path executable(Heard heard) throws IOException {
+    private static Path executable(RecordedLink heard) throws IOException {
         return Files.readSymbolicLink(Path.of("/proc/" + heard.attached().processId() + "/exe"));
     }
 
-    private static void kill(Heard heard) {
+    private static void kill(RecordedLink heard) {
         var process = heard.attached().processId();
         heard.link().close();
         ProcessHandle.of(process).orElseThrow().destroyForcibly();
@@ -242,7 +242,7 @@ class ShippedRuntimeIT {
         return connectors.getLast();
     }
 
-    private static Heard open(SshConnector connector, InstanceId instance) {
+    private static RecordedLink open(SshConnector connector, InstanceId instance) {
         var address = new NodeAddress(TestSshd.ADDRESS);
         var settings = ClusterSettings.defaults();
         var profile = new NodeProfile(
@@ -252,6 +252,6 @@ class ShippedRuntimeIT {
                 List.of(new Member(instance, address)),
                 Timings.of(settings).lease());
         var events = Collections.synchronizedList(new ArrayList<LinkEvent>());
-        return new Heard(connector.open(profile, events::add), events);
+        return new RecordedLink(connector.open(profile, events::add), events);
     }
 }

@@ -624,17 +624,17 @@ class SshConnectorIT {
         return new SshConnector(settings, installation, secrets, ticker);
     }
 
-    private Heard open(InstanceId instance) {
+    private RecordedLink open(InstanceId instance) {
         return open(connector, instance);
     }
 
-    private static Heard open(SshConnector connector, InstanceId instance) {
+    private static RecordedLink open(SshConnector connector, InstanceId instance) {
         return open(connector, profile(instance));
     }
 
-    private static Heard open(SshConnector connector, NodeProfile profile) {
+    private static RecordedLink open(SshConnector connector, NodeProfile profile) {
         var events = Collections.synchronizedList(new ArrayList<LinkEvent>());
-        return new Heard(connector.open(profile, events::add), events);
+        return new RecordedLink(connector.open(profile, events::add), events);
     }
 
     private FenceOutcome fence(InstanceId instance) {

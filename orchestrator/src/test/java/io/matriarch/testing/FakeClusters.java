@@ -13,8 +13,8 @@ import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
 import io.matriarch.persistence.projection.EventFeed;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.ArchiveReport;
-import io.matriarch.protocol.agent.ContentsReport;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -28,7 +28,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.Reconnection;
@@ -66,7 +66,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     private final Map<ClusterName, List<ClusterEvent>> journals = new TreeMap<>();
     private final Map<ClusterName, List<ClusterView.Row>> rows = new TreeMap<>();
     private final List<CommandRequest> requests = Collections.synchronizedList(new ArrayList<>());
-    private final Map<InstanceId, Catalog> catalogs = new ConcurrentHashMap<>();
+    private final Map<InstanceId, BackupCatalog> catalogs = new ConcurrentHashMap<>();
     private final Map<ClusterName, LiveInputs> observedBy = new ConcurrentHashMap<>();
     private final Set<ClusterName> silent = ConcurrentHashMap.newKeySet();
     private volatile BiFunction<ClusterName, CommandRequest, CompletionStage<CommandAnswer>> reaction = (cluster, _) -> refused(new Refusal.NoSuchCluster(cluster));
@@ -179,15 +179,15 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                 List.of(new SystemArchive.WalRun(timeline, 2, 9, from, from.plus(Duration.ofDays(1)))));
         catalogs.put(
                 instance,
-                new Catalog(
-                        List.of(new Catalog.Repository("repo1", List.of(archive), Optional.empty())),
+                new BackupCatalog(
+                        List.of(new BackupCatalog.Repository("repo1", List.of(archive), Optional.empty())),
                         List.of(15),
                         Optional.empty()));
         append(
                 instance.cluster(),
                 new ClusterReconfigured(
                         state.settings()
-                                .withPeriphery(state.settings().around().withBackups(Optional.of(BackupSpec.LOCAL))),
+                                .withPeriphery(state.settings().sidecars().withBackups(Optional.of(BackupSpec.LOCAL))),
                         from));
     }
 
@@ -235,7 +235,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     }
 
     private SortedMap<InstanceId, ParameterReport> parameters(ClusterState state) {
-        var mark = state.settings().contentsMark();
+        var mark = state.settings().databaseObjectsDigest();
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         state.instances()
                 .keySet()
@@ -248,7 +248,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                                 Collections.emptySortedMap(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.of(new ContentsReport(mark, shortfalls)))));
+                                Optional.of(new DatabaseObjectsReport(mark, shortfalls)))));
         return parameters;
     }
 
@@ -314,9 +314,9 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     }
 
     @Override
-    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+    public CompletionStage<BackupCatalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return CompletableFuture.completedStage(
-                catalogs.getOrDefault(instance, Catalog.unknown("its agent is unreachable")));
+                catalogs.getOrDefault(instance, BackupCatalog.unknown("its agent is unreachable")));
     }
 
     @Override

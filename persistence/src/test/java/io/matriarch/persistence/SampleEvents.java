@@ -134,7 +134,7 @@ import io.matriarch.protocol.spec.DrillSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.Maintenance;
-import io.matriarch.protocol.spec.OwnSettings;
+import io.matriarch.protocol.spec.InstanceOverrides;
 import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.spec.RestartPlan;
 import io.matriarch.protocol.spec.RestartScope;
@@ -483,14 +483,14 @@ public final class SampleEvents {
                         Optional.empty(),
                         Optional.empty(),
                         at(25))
-                .having(Optional.of(new SharedWal(FOURTH, new Timeline(3), Lsn.parse("16/B374D848"))))
+                .withSharedWal(Optional.of(new SharedWal(FOURTH, new Timeline(3), Lsn.parse("16/B374D848"))))
                 .affirmedAt(Optional.of(41L));
     }
 
-    private static OwnSettings ownSettings() {
+    private static InstanceOverrides ownSettings() {
         var line = new AccessRule.Line("host", "all", "all", Optional.of("10.0.0.0/8"), "scram-sha-256");
         var rule = new AccessRule("for reports", AccessRule.Scope.EVERYWHERE, List.of(line));
-        return new OwnSettings(
+        return new InstanceOverrides(
                 Optional.of(new TreeMap<>(Map.of("work_mem", "1GB"))),
                 Optional.of(new AccessSpec(List.of(rule), true)),
                 Optional.of(AccessSpec.NONE));

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 public final class NodeProcesses {
 
     private static final String AGENT = " agent --config ";
-    private static final String DEADMAN = ".DeadmanMain ";
+    private static final String WATCHDOG = ".DeadmanMain ";
 
     private NodeProcesses() {}
 
@@ -26,18 +26,18 @@ public final class NodeProcesses {
     }
 
     /** All that work in {@code directory} or below, or have its name in their command line. */
-    public static List<ProcessHandle> about(Path directory) {
+    public static List<ProcessHandle> mentioning(Path directory) {
         return matching(process ->
                 worksIn(process, directory) || commandLine(process.pid()).contains(directory.toString()));
     }
 
     /** Whether it is an agent or a watchdog. */
     public static boolean isAgent(ProcessHandle process) {
-        return commandLine(process.pid()).contains(AGENT) || isDeadman(process);
+        return commandLine(process.pid()).contains(AGENT) || isWatchdog(process);
     }
 
-    public static boolean isDeadman(ProcessHandle process) {
-        return commandLine(process.pid()).contains(DEADMAN);
+    public static boolean isWatchdog(ProcessHandle process) {
+        return commandLine(process.pid()).contains(WATCHDOG);
     }
 
     /** The process ID in {@code postmaster.pid}. */

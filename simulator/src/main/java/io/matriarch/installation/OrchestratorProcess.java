@@ -20,13 +20,13 @@ public final class OrchestratorProcess {
      *
      * @param inside the prefix that runs a command on its host
      */
-    public static Child start(Children children, Workplace workplace, List<String> inside, Api api, Time time)
+    public static ChildProcess start(ChildProcesses children, WorkDirectory workDirectory, List<String> inside, OrchestratorApi api, RealTime time)
             throws InterruptedException {
-        return start(children, workplace, inside, api, time, ownJar());
+        return start(children, workDirectory, inside, api, time, ownJar());
     }
 
     /** The same from {@code jar}, which may be of another version. */
-    public static Child start(Children children, Workplace workplace, List<String> inside, Api api, Time time, Path jar)
+    public static ChildProcess start(ChildProcesses children, WorkDirectory workDirectory, List<String> inside, OrchestratorApi api, RealTime time, Path jar)
             throws InterruptedException {
         var command = new ArrayList<String>();
         command.add(javaHome().resolve("bin/java").toString());
@@ -42,17 +42,17 @@ public final class OrchestratorProcess {
         }
         command.addAll(cacheOptions(jar));
         command.addAll(List.of("-jar", jar.toString()));
-        command.addAll(List.of("server", "--config", workplace.configuration().toString()));
-        var child = children.start("orchestrator", workplace.orchestrator(), Host.inside(inside, command));
+        command.addAll(List.of("server", "--config", workDirectory.configuration().toString()));
+        var child = children.start("orchestrator", workDirectory.orchestrator(), LocalHost.inside(inside, command));
         var ready = time.await(START_LIMIT, () -> {
             if (!child.isAlive()) {
-                throw child.hasEnded();
+                throw child.exitFailure();
             }
             return api.isReady();
         });
         if (!ready) {
             throw new InstallationFailure(
-                    "the orchestrator did not become ready; see " + workplace.log("orchestrator"));
+                    "the orchestrator did not become ready; see " + workDirectory.log("orchestrator"));
         }
         return child;
     }

@@ -18,78 +18,78 @@ public final class Sshd {
     /** The privilege separation directory, which sshd needs when root starts it. */
     private static final Path PRIVILEGE_SEPARATION = Path.of("/run/sshd");
 
-    private final Children children;
+    private final ChildProcesses children;
     private final Programs programs;
     private final Account account;
-    private final Workplace workplace;
+    private final WorkDirectory workDirectory;
     private final int port;
-    private final Time time;
+    private final RealTime time;
 
-    public Sshd(Children children, Programs programs, Account account, Workplace workplace, int port, Time time) {
+    public Sshd(ChildProcesses children, Programs programs, Account account, WorkDirectory workDirectory, int port, RealTime time) {
         this.children = children;
         this.programs = programs;
         this.account = account;
-        this.workplace = workplace;
+        this.workDirectory = workDirectory;
         this.port = port;
         this.time = time;
     }
 
     /** Makes the keys: one to log in with, and one for each host, whose public part goes into known_hosts. */
-    public void prepare(List<Host> nodes) {
+    public void prepare(List<LocalHost> nodes) {
         try {
             if (account.isAnother()) {
                 Files.createDirectories(PRIVILEGE_SEPARATION);
             }
-            generateKey(workplace.identity());
-            Files.copy(Path.of(workplace.identity() + ".pub"), workplace.authorizedKeys());
+            generateKey(workDirectory.identity());
+            Files.copy(Path.of(workDirectory.identity() + ".pub"), workDirectory.authorizedKeys());
             // sshd reads it as the user who logs in.
-            Files.setPosixFilePermissions(workplace.authorizedKeys(), PosixFilePermissions.fromString("rw-r--r--"));
+            Files.setPosixFilePermissions(workDirectory.authorizedKeys(), PosixFilePermissions.fromString("rw-r--r--"));
             for (var node : nodes) {
-                generateKey(workplace.hostKey(node));
-                workplace.write(workplace.sshdConfiguration(node), configuration(node));
+                generateKey(workDirectory.hostKey(node));
+                workDirectory.write(workDirectory.sshdConfiguration(node), configuration(node));
             }
-            workplace.write(
-                    workplace.knownHosts(), nodes.stream().map(this::knownHost).collect(Collectors.joining()));
+            workDirectory.write(
+                    workDirectory.knownHosts(), nodes.stream().map(this::knownHost).collect(Collectors.joining()));
         } catch (IOException e) {
             throw new InstallationFailure("sshd's files cannot be written: " + e.getMessage(), e);
         }
     }
 
     /** Starts a node's server and returns when it listens. */
-    public Child start(Host node) throws InterruptedException {
+    public ChildProcess start(LocalHost node) throws InterruptedException {
         var child = launch(node);
         var listens = time.await(START_LIMIT, () -> {
             if (!child.isAlive()) {
-                throw child.hasEnded();
+                throw child.exitFailure();
             }
             return listens(node);
         });
         if (!listens) {
             throw new InstallationFailure(
-                    "sshd of %s is not listening; see %s".formatted(node.instance(), workplace.log(log(node))));
+                    "sshd of %s is not listening; see %s".formatted(node.instance(), workDirectory.log(log(node))));
         }
         return child;
     }
 
     /** Starts a node's server and does not wait for it. */
-    public Child launch(Host node) {
+    public ChildProcess launch(LocalHost node) {
         return children.start(
                 log(node),
-                workplace.ssh(),
+                workDirectory.ssh(),
                 node.running(List.of(
                         programs.sshd().toString(),
                         "-D",
                         "-e",
                         "-f",
-                        workplace.sshdConfiguration(node).toString())));
+                        workDirectory.sshdConfiguration(node).toString())));
     }
 
-    private static String log(Host node) {
+    private static String log(LocalHost node) {
         return "sshd-" + node.instance();
     }
 
     /** The text of sshd_config for a node. */
-    private String configuration(Host node) {
+    private String configuration(LocalHost node) {
         return """
                 Port %d
                 ListenAddress %s
@@ -106,15 +106,15 @@ public final class Sshd {
                 """.formatted(
                         port,
                         node.address(),
-                        workplace.hostKey(node),
-                        workplace.authorizedKeys(),
+                        workDirectory.hostKey(node),
+                        workDirectory.authorizedKeys(),
                         account.needsPam() ? "yes" : "no");
     }
 
-    private String knownHost(Host node) {
+    private String knownHost(LocalHost node) {
         try {
             var key =
-                    Files.readString(Path.of(workplace.hostKey(node) + ".pub")).split(" ", -1);
+                    Files.readString(Path.of(workDirectory.hostKey(node) + ".pub")).split(" ", -1);
             return "[%s]:%d %s %s\n".formatted(node.address(), port, key[0], key[1]);
         } catch (IOException e) {
             throw new InstallationFailure("a host key cannot be read: " + e.getMessage(), e);
@@ -126,7 +126,7 @@ public final class Sshd {
                 programs.sshKeygen().toString(), "-qt", "ed25519", "-N", "", "-C", "matriarch", "-f", file.toString()));
     }
 
-    private boolean listens(Host node) {
+    private boolean listens(LocalHost node) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(node.address(), port), 1_000);
             return true;

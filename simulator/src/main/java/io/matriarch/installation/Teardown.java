@@ -10,18 +10,18 @@ import java.util.List;
 /** Stops all processes of an installation, in whatever state. It runs once: at the end of the run, or on Ctrl-C. */
 public final class Teardown {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int ROUNDS = 5;
 
-    private final Workplace workplace;
-    private final Children children;
-    private final Time time;
+    private final WorkDirectory workDirectory;
+    private final ChildProcesses children;
+    private final RealTime time;
     private final List<AutoCloseable> clients = new ArrayList<>();
     private List<String> left = List.of();
     private volatile boolean done;
 
-    public Teardown(Workplace workplace, Children children, Time time) {
-        this.workplace = workplace;
+    public Teardown(WorkDirectory workDirectory, ChildProcesses children, RealTime time) {
+        this.workDirectory = workDirectory;
         this.children = children;
         this.time = time;
     }
@@ -50,10 +50,10 @@ public final class Teardown {
 
     /** Stops the orchestrator, sshd and etcd first, then the agents, then PostgreSQL. */
     private void endProcesses() {
-        var all = children.noMore();
-        all.forEach(child -> child.end(PATIENCE));
+        var all = children.stopStarting();
+        all.forEach(child -> child.end(TIMEOUT));
         for (var round = 0; round < ROUNDS; round++) {
-            var processes = NodeProcesses.in(workplace.nodes());
+            var processes = NodeProcesses.in(workDirectory.nodes());
             if (processes.isEmpty()) {
                 return;
             }
@@ -64,19 +64,19 @@ public final class Teardown {
 
     /** An immediate shutdown first: a killed PostgreSQL leaves shared memory behind. */
     private void endPostgres(int round) {
-        var processes = NodeProcesses.in(workplace.nodes());
+        var processes = NodeProcesses.in(workDirectory.nodes());
         if (round == 0) {
             processes.stream()
                     .filter(process -> postmasters().contains(process.pid()))
                     .forEach(process -> Signal.QUIT.send(process.pid()));
-            awaitEnd(processes, PATIENCE);
+            awaitEnd(processes, TIMEOUT);
         }
         processes.forEach(ProcessHandle::destroyForcibly);
         awaitEnd(processes, Duration.ofSeconds(2));
     }
 
     private List<Long> postmasters() {
-        try (var nodes = Files.list(workplace.nodes())) {
+        try (var nodes = Files.list(workDirectory.nodes())) {
             return nodes.map(node -> NodeProcesses.postmaster(node.resolve("data/postmaster.pid")))
                     .flatMapToInt(pid -> pid.stream())
                     .asLongStream()
@@ -87,9 +87,9 @@ public final class Teardown {
         }
     }
 
-    private void awaitEnd(List<ProcessHandle> processes, Duration patience) {
+    private void awaitEnd(List<ProcessHandle> processes, Duration timeout) {
         try {
-            time.await(patience, () -> processes.stream().noneMatch(ProcessHandle::isAlive));
+            time.await(timeout, () -> processes.stream().noneMatch(ProcessHandle::isAlive));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -97,10 +97,10 @@ public final class Teardown {
 
     private List<String> leftovers(boolean keepFiles) {
         var found = new ArrayList<String>();
-        NodeProcesses.about(workplace.root())
+        NodeProcesses.mentioning(workDirectory.root())
                 .forEach(process -> found.add("process " + NodeProcesses.describe(process)));
-        if (!keepFiles && !workplace.delete()) {
-            workplace.contents().stream().map(Path::toString).forEach(found::add);
+        if (!keepFiles && !workDirectory.delete()) {
+            workDirectory.contents().stream().map(Path::toString).forEach(found::add);
         }
         return found;
     }

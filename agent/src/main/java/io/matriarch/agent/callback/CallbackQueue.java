@@ -88,7 +88,7 @@ final class CallbackQueue implements AutoCloseable {
     }
 
     private Optional<String> await(Process process) throws InterruptedException {
-        for (var patience = leastTime; !process.waitFor(patience); patience = POLL) {
+        for (var timeout = leastTime; !process.waitFor(timeout); timeout = POLL) {
             if (!waiting.isEmpty()) {
                 return Optional.of("was killed because the next callback was due");
             }

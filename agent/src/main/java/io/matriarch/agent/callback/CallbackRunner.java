@@ -1,7 +1,7 @@
 package io.matriarch.agent.callback;
 
 import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.agent.sidecar.Conditions;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -16,21 +16,21 @@ public final class CallbackRunner implements AutoCloseable {
 
     private final OsAccount account;
     private final InstanceId instance;
-    private final Troubles troubles;
+    private final Conditions conditions;
     private final CallbackQueue transitions;
 
     /** Apart, so that a reload does not kill a command that is moving an address. */
     private final CallbackQueue reloads;
 
     /** @param directory the working directory of the commands */
-    public CallbackRunner(InstanceId instance, Path directory, OsAccount account, Troubles troubles) {
-        this(instance, directory, account, troubles, LEAST_TIME);
+    public CallbackRunner(InstanceId instance, Path directory, OsAccount account, Conditions conditions) {
+        this(instance, directory, account, conditions, LEAST_TIME);
     }
 
-    CallbackRunner(InstanceId instance, Path directory, OsAccount account, Troubles troubles, Duration leastTime) {
+    CallbackRunner(InstanceId instance, Path directory, OsAccount account, Conditions conditions, Duration leastTime) {
         this.instance = instance;
         this.account = account;
-        this.troubles = troubles;
+        this.conditions = conditions;
         this.transitions = new CallbackQueue(directory, leastTime, this::ended);
         this.reloads = new CallbackQueue(directory, leastTime, this::ended);
     }
@@ -44,7 +44,7 @@ public final class CallbackRunner implements AutoCloseable {
     }
 
     private void ended(Callback callback, Optional<String> failure) {
-        troubles.tell(
+        conditions.set(
                 Condition.Code.ADVICE,
                 callback.key(),
                 failure.map(why -> "%s on %s %s".formatted(callback.key(), instance, why)));

@@ -27,25 +27,25 @@ public final class DeadmanMain {
     public static void main(String[] arguments) throws IOException {
         var socket = Path.of(arguments[0]);
         var data = Path.of(arguments[1]);
-        var vigil = Vigil.parse(arguments[2]).orElseThrow();
-        var deadman = new Deadman(data, vigil, Ticker.system());
+        var watchdogDeadline = WatchdogDeadline.parse(arguments[2]).orElseThrow();
+        var watchdog = new Watchdog(data, watchdogDeadline, Ticker.system());
         Files.deleteIfExists(socket);
         try (var listening = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             listening.bind(UnixDomainSocketAddress.of(socket));
-            deadman.listen(listening);
-            rehearse();
-            deadman.watch();
+            watchdog.listen(listening);
+            warmUp();
+            watchdog.watch();
         }
         Files.deleteIfExists(socket);
     }
 
     /** Loads everything that a kill needs, because the disk with the classes may be stalled by then. */
-    private static void rehearse() {
+    private static void warmUp() {
         Processes.in(Path.of("/nowhere"));
 
         ProcessHandle.of(Long.MAX_VALUE).ifPresent(ProcessHandle::destroyForcibly);
-        var _ = WatchdogRule.at(0, new Vigil.Guard(0), false);
-        Deadman.signal(
+        var _ = WatchdogRule.at(0, new WatchdogDeadline.Armed(0), false);
+        Watchdog.signal(
                 "0",
                 Processes.alive(ProcessHandle.current().pid()).filter(StoppedProcesses::mayRun).stream()
                         .toList());

@@ -45,7 +45,7 @@ public interface DeciderHost {
     default void ended(String why) {}
 
     /** As the decider, this agent has read a member's report. */
-    default void heard(AgentReport report) {}
+    default void reportRead(AgentReport report) {}
 
     /** As the decider, this agent has stored these events in etcd. */
     default void decided(List<ClusterEvent> events) {}

@@ -7,7 +7,7 @@ import io.matriarch.lease.DeciderProtocol;
 import io.matriarch.lease.DeciderView;
 import io.matriarch.lease.EtcdCaller;
 import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.lease.WatchRule;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 public final class DeciderLoop {
 
     /** How long one call to etcd may take. */
-    static final Duration PATIENCE = WatchRule.PATIENCE;
+    static final Duration TIMEOUT = WatchRule.POLL_TIMEOUT;
 
     /** Beside the watch, which can miss a change. */
     private static final Duration POLL_WHILE_ORCHESTRATED = Duration.ofSeconds(2);
@@ -50,7 +50,7 @@ public final class DeciderLoop {
     private boolean orchestrated = true;
     private boolean available;
     private boolean calling;
-    private boolean nudged;
+    private boolean woken;
     private boolean closed;
     private long waits;
 
@@ -66,18 +66,18 @@ public final class DeciderLoop {
                 config.members().stream().map(Member::instance).sorted().toList(),
                 MemberNames.of(config.settings())::nameOf);
         link = new MemberLink(host, new DeciderProtocol(keys, List.of()), process);
-        watch = host.etcd().watch(List.of(keys.decider(), keys.orders()), () -> host.execute(this::nudge));
+        watch = host.etcd().watch(List.of(keys.decider(), keys.orders()), () -> host.execute(this::wake));
     }
 
     /** The agent has a new report. The first one starts the loop. */
     public void reported(OwnView next) {
         var isNews =
-                own.filter(last -> next.report().saysTheSameAs(last.report())).isEmpty();
+                own.filter(last -> next.report().differsOnlyInNumbers(last.report())).isEmpty();
         var isFirst = own.isEmpty();
         own = Optional.of(next);
         link.reported(next);
         if (isFirst || (isNews && !orchestrated)) {
-            nudge();
+            wake();
         }
     }
 
@@ -94,16 +94,16 @@ public final class DeciderLoop {
         watch.close();
     }
 
-    private void nudge() {
+    private void wake() {
         if (closed || own.isEmpty()) {
             return;
         }
         if (calling) {
-            nudged = true;
+            woken = true;
         } else if (orchestrated) {
             call(protocol.isOrchestrated(), this::onHolder);
         } else {
-            look(protocol.read());
+            read(protocol.read());
         }
     }
 
@@ -112,16 +112,16 @@ public final class DeciderLoop {
         if (orchestrated) {
             waitFor(POLL_WHILE_ORCHESTRATED);
         } else {
-            look(protocol.read());
+            read(protocol.read());
         }
     }
 
-    private void look(LeaseStep<Optional<DeciderView>> step) {
+    private void read(EtcdStep<Optional<DeciderView>> step) {
         var sentAt = host.ticker().nanos();
         call(step, view -> {
             setAvailable(available && view.isPresent());
             // This process may have been paused, and then the reports in the answer are old.
-            var isLate = host.ticker().nanos() - sentAt > PATIENCE.toNanos() * 3 / 2;
+            var isLate = host.ticker().nanos() - sentAt > TIMEOUT.toNanos() * 3 / 2;
             view.filter(_ -> !isLate)
                     .ifPresentOrElse(
                             seen -> onView(seen, sentAt),
@@ -146,7 +146,7 @@ public final class DeciderLoop {
                     members,
                     id -> MemberNames.of(view.state().orElseThrow().settingsOf(id), id)
                             .nameOf(id));
-            look(protocol.read());
+            read(protocol.read());
             return;
         }
         claim.filter(tried -> view.isHeldWith(tried.leaseId())).ifPresent(this::beginTerm);
@@ -180,7 +180,7 @@ public final class DeciderLoop {
                 granted -> granted.ifPresentOrElse(
                         leaseId -> {
                             claim = Optional.of(new Claim(leaseId, sentAt, why));
-                            look(protocol.acquire(
+                            read(protocol.acquire(
                                     view, leaseId, self, host.clock().instant()));
                         },
                         () -> waitFor(POLL)));
@@ -197,13 +197,13 @@ public final class DeciderLoop {
                 self,
                 won.leaseId(),
                 won.grantedAt(),
-                host.etcd().watch(watched, () -> host.execute(this::nudge))));
+                host.etcd().watch(watched, () -> host.execute(this::wake))));
     }
 
     private void decide(Term held, DeciderView view, long sentAt) {
         if (isLost(held, view)) {
             endTerm(orchestrated ? "an orchestrator has taken it back" : "its lease has expired");
-            nudge();
+            wake();
         } else if (view.state()
                 .filter(state -> own.orElseThrow().mayDecideOn(state, view.leader()))
                 .isEmpty()) {
@@ -213,7 +213,7 @@ public final class DeciderLoop {
             endTerm("nothing is left to decide");
             waitFor(POLL);
         } else {
-            held.next(protocol, view, sentAt).ifPresentOrElse(this::look, () -> waitFor(POLL_WHILE_DECIDING));
+            held.next(protocol, view, sentAt).ifPresentOrElse(this::read, () -> waitFor(POLL_WHILE_DECIDING));
         }
     }
 
@@ -229,14 +229,14 @@ public final class DeciderLoop {
         term = Optional.empty();
     }
 
-    private <T> void call(LeaseStep<Optional<T>> step, Consumer<Optional<T>> then) {
+    private <T> void call(EtcdStep<Optional<T>> step, Consumer<Optional<T>> then) {
         calling = true;
-        nudged = false;
+        woken = false;
         waits++;
         host.etcd()
                 .call(
                         step,
-                        PATIENCE,
+                        TIMEOUT,
                         result -> host.execute(() -> {
                             calling = false;
                             if (!closed) {
@@ -248,14 +248,14 @@ public final class DeciderLoop {
 
     /** Until the next poll, or the next change. */
     private void waitFor(Duration time) {
-        if (nudged) {
-            nudge();
+        if (woken) {
+            wake();
             return;
         }
         var wait = ++waits;
         host.after(time, () -> {
             if (wait == waits) {
-                nudge();
+                wake();
             }
         });
     }

@@ -85,7 +85,7 @@ final class MemberLink {
     void reported(OwnView own) {
         var end = own.report().postgres().position();
         // The leader of a standby cluster is healthy without new WAL, because its upstream may be idle.
-        if (end.isPresent() && (!end.equals(endOfWal) || own.report().holdsAsStandby())) {
+        if (end.isPresent() && (!end.equals(endOfWal) || own.report().holdsKeyAsStandby())) {
             endOfWal = end;
             walChangedAt = host.ticker().nanos();
         }
@@ -105,7 +105,7 @@ final class MemberLink {
         host.etcd()
                 .call(
                         protocol.report(decider.get(), reportRevision, report),
-                        DeciderLoop.PATIENCE,
+                        DeciderLoop.TIMEOUT,
                         outcome -> host.execute(() -> {
                             sending = false;
                             outcome.ifPresent(reported -> reportRevision = reported.revision());

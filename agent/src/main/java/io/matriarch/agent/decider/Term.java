@@ -8,7 +8,7 @@ import io.matriarch.failover.Timings;
 import io.matriarch.lease.DeciderProtocol;
 import io.matriarch.lease.DeciderView;
 import io.matriarch.lease.EtcdCaller;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.MemberReport;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -91,7 +91,7 @@ final class Term {
      *
      * @param sentAt when the read of {@code view} was sent
      */
-    Optional<LeaseStep<Optional<DeciderView>>> next(DeciderProtocol protocol, DeciderView view, long sentAt) {
+    Optional<EtcdStep<Optional<DeciderView>>> next(DeciderProtocol protocol, DeciderView view, long sentAt) {
         var state = view.state().orElseThrow();
         var timings = Timings.of(state.settings());
         watch.keepOpen();
@@ -135,7 +135,7 @@ final class Term {
     private Observations observe(Observations before, ClusterState state, DeciderView view, long sentAt, Instant now) {
         var known = before.keySeen(view.leader(), now);
         // A report is due well within the silence, and takes a write to etcd more than over SSH.
-        var patience = Timings.of(state.settings()).silence().multipliedBy(3).dividedBy(2);
+        var timeout = Timings.of(state.settings()).silence().multipliedBy(3).dividedBy(2);
         for (var member : view.members().entrySet()) {
             var id = member.getKey();
             var value = member.getValue().report();
@@ -155,19 +155,19 @@ final class Term {
                                 value.revision(),
                                 report.process(),
                                 host.ticker().nanos()));
-                host.heard(report.report());
+                host.reportRead(report.report());
                 known = AgentReactions.reported(state, known, report.report(), now);
                 if (last == null && report.walUnchangedFor().isPresent()) {
                     var since = now.minus(report.walUnchangedFor().get());
                     known = known.with(id, node -> node.withWalUnchangedSince(since));
                 }
             } else if (last != null
-                    && sentAt - last.atNanos() > patience.toNanos()
+                    && sentAt - last.atNanos() > timeout.toNanos()
                     && known.node(id).isAttached()) {
                 known = known.with(
                         id,
                         node -> node.detached(
-                                now, false, "no report in etcd for %d ms".formatted(patience.toMillis())));
+                                now, false, "no report in etcd for %d ms".formatted(timeout.toMillis())));
             }
         }
         return known;
@@ -184,7 +184,7 @@ final class Term {
             host.etcd()
                     .call(
                             protocol.renew(leaseId),
-                            DeciderLoop.PATIENCE,
+                            DeciderLoop.TIMEOUT,
                             outcome -> host.execute(() -> {
                                 renewing = false;
                                 outcome.ifPresent(_ -> renewedAt = now);
@@ -194,6 +194,6 @@ final class Term {
 
     void end() {
         watch.close();
-        host.etcd().call(DeciderProtocol.release(leaseId), DeciderLoop.PATIENCE, _ -> {});
+        host.etcd().call(DeciderProtocol.release(leaseId), DeciderLoop.TIMEOUT, _ -> {});
     }
 }

@@ -3,7 +3,7 @@ package io.matriarch.agent.identity;
 import io.matriarch.lease.DeciderKeys;
 import io.matriarch.lease.DeciderProtocol;
 import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -46,7 +46,7 @@ public record Identity(AgentConfig config, boolean hadAddress, Optional<Boolean>
     }
 
     /** The read from etcd that {@link #removalIn} needs. */
-    public LeaseStep<Optional<ClusterState>> question() {
+    public EtcdStep<Optional<ClusterState>> question() {
         var keys =
                 LeaderKeys.of(config.settings().namespace(), config.instance().cluster());
         return new DeciderProtocol(new DeciderKeys(keys), List.of()).storedState();

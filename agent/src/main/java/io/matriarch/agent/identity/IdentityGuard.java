@@ -89,11 +89,11 @@ public final class IdentityGuard implements AutoCloseable {
         askEtcd(etcd, ETCD_AT_A_START);
     }
 
-    private void askEtcd(EtcdCaller etcd, Duration patience) throws InterruptedException {
+    private void askEtcd(EtcdCaller etcd, Duration timeout) throws InterruptedException {
         var answers = new ArrayBlockingQueue<Optional<ClusterState>>(1);
         etcd.call(identity().question(), ETCD, answers::add);
         var answer = Objects.requireNonNullElse(
-                answers.poll(patience.toMillis(), TimeUnit.MILLISECONDS), Optional.<ClusterState>empty());
+                answers.poll(timeout.toMillis(), TimeUnit.MILLISECONDS), Optional.<ClusterState>empty());
         wasCutOff = answer.isEmpty();
         answer.flatMap(state -> identity().removalIn(state))
                 .ifPresent(why -> refusal = Optional.of(new Refusal(why, true)));

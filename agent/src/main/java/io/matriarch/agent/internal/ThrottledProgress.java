@@ -1,7 +1,7 @@
 package io.matriarch.agent.internal;
 
 import io.matriarch.agent.postgres.PostgresServer.Progress;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import io.matriarch.runtime.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -30,7 +30,7 @@ public final class ThrottledProgress implements Consumer<Progress> {
         var now = ticker.nanos();
         var complete = progress.doneBytes() >= progress.totalBytes().orElse(Long.MAX_VALUE);
         // A recovery reports its time once a second, and the last report is its result.
-        var hasTime = progress.recovered().flatMap(Recovered::reached).isPresent();
+        var hasTime = progress.recovered().flatMap(RecoveryProgress::reached).isPresent();
         if (hasTime || now - nextNanos >= 0 || (complete && !reachedTotal)) {
             nextNanos = now + INTERVAL.toNanos();
             reachedTotal |= complete;

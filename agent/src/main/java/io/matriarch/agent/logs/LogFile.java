@@ -41,7 +41,7 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
     /** Those, and the current files of PostgreSQL's logging collector. */
     static List<LogFile> toShip(Path instance) throws IOException {
         var files = new TreeSet<LogFile>();
-        ServerLog.collected(DataLocation.of(instance)).stream()
+        ServerLog.collectorFiles(DataLocation.of(instance)).stream()
                 .filter(Files::isReadable)
                 .forEach(log -> files.add(new LogFile(
                         (log.startsWith(instance) ? instance.relativize(log) : log).toString(), "postgres")));

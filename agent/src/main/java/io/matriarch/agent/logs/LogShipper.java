@@ -3,7 +3,7 @@ package io.matriarch.agent.logs;
 import io.matriarch.agent.internal.Redaction;
 import io.matriarch.agent.logs.LogTail.Piece;
 import io.matriarch.agent.rest.MetricsPort;
-import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.agent.sidecar.Conditions;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.spec.LogsSpec;
@@ -36,21 +36,21 @@ public final class LogShipper implements AutoCloseable {
 
     private static final String LOGS = "logs";
     private static final String METRICS = "log shipping metrics";
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /** While there is a backlog. With the size of a piece it limits what is read in a second. */
     private static final Duration BETWEEN_PIECES = Duration.ofMillis(50);
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final Path instance;
     private final InstantSource clock;
     private final Pause pause;
-    private final Troubles troubles;
-    private final Figures figures = new Figures();
+    private final Conditions conditions;
+    private final ShippingMetrics counters = new ShippingMetrics();
     private final ZoneId hostZone = ZoneId.systemDefault();
     private final MetricsPort metrics;
-    private final LogPlaces places;
+    private final LogPositions places;
     /** For each log with a backlog, the time of the last line that was shipped. */
     private final Map<String, Instant> unfinished = new HashMap<>();
 
@@ -61,15 +61,15 @@ public final class LogShipper implements AutoCloseable {
     private volatile Optional<AgentConfig> config = Optional.empty();
     private Optional<String> refusal = Optional.empty();
     private final Semaphore reconfigured = new Semaphore(0);
-    private Duration lastPause = BETWEEN_LOOKS;
+    private Duration lastPause = POLL_INTERVAL;
 
-    private LogShipper(Path instance, InstantSource clock, Pause pause, Troubles troubles) {
+    private LogShipper(Path instance, InstantSource clock, Pause pause, Conditions conditions) {
         this.instance = instance;
         this.clock = clock;
         this.pause = pause;
-        this.troubles = troubles;
-        this.metrics = new MetricsPort(() -> figures.exposition(sizes()));
-        this.places = LogPlaces.notedIn(instance.resolve("agent").resolve("logs-sent.json"));
+        this.conditions = conditions;
+        this.metrics = new MetricsPort(() -> counters.exposition(sizes()));
+        this.places = LogPositions.readFrom(instance.resolve("agent").resolve("logs-sent.json"));
     }
 
     /**
@@ -77,8 +77,8 @@ public final class LogShipper implements AutoCloseable {
      *
      * @param instance the directory of the instance
      */
-    public static LogShipper start(Path instance, InstantSource clock, Pause pause, Troubles troubles) {
-        var shipper = new LogShipper(instance, clock, pause, troubles);
+    public static LogShipper start(Path instance, InstantSource clock, Pause pause, Conditions conditions) {
+        var shipper = new LogShipper(instance, clock, pause, conditions);
         shipper.thread.start();
         return shipper;
     }
@@ -103,7 +103,7 @@ public final class LogShipper implements AutoCloseable {
                 } finally {
                     round.unlock();
                 }
-                lastPause = next.orElse(BETWEEN_LOOKS);
+                lastPause = next.orElse(POLL_INTERVAL);
                 if (next.isPresent()) {
                     pause.pause(lastPause);
                 } else {
@@ -122,17 +122,17 @@ public final class LogShipper implements AutoCloseable {
         if (now.isEmpty()) {
             return Optional.empty();
         }
-        var around = now.get().settings().around();
+        var around = now.get().settings().sidecars();
         var closed = metrics.open(now.get().address(), around.logsPort());
         // Logs are shipped without the port too. Where shipping is off, a promtail may have the port, which is no
         // problem.
-        troubles.tell(
+        conditions.set(
                 Condition.Code.MONITORING,
                 METRICS,
                 closed.filter(_ -> around.logs().isPresent()));
         if (around.logs().isEmpty()) {
-            troubles.tell(Condition.Code.MONITORING, LOGS, Optional.empty());
-            return closed.map(_ -> BETWEEN_LOOKS);
+            conditions.set(Condition.Code.MONITORING, LOGS, Optional.empty());
+            return closed.map(_ -> POLL_INTERVAL);
         }
         return Optional.of(round(now.get(), around.logs().get()));
     }
@@ -151,7 +151,7 @@ public final class LogShipper implements AutoCloseable {
 
     /** Sends the next piece of each log; returns how long to wait before the next round. */
     private Duration round(AgentConfig now, LogsSpec wanted) {
-        var next = BETWEEN_LOOKS;
+        var next = POLL_INTERVAL;
         var complaints = new ArrayList<String>();
         try {
             for (var log : LogFile.toShip(instance)) {
@@ -164,12 +164,12 @@ public final class LogShipper implements AutoCloseable {
             next = Collections.min(List.of(lastPause.multipliedBy(2), LONGEST_PAUSE));
         }
         try {
-            places.note();
+            places.save();
         } catch (IOException unwritable) {
             complaints.add("cannot save the log positions, so lines will be shipped again after an agent restart: "
                     + unwritable.getMessage());
         }
-        troubles.tell(
+        conditions.set(
                 Condition.Code.MONITORING, LOGS, complaints.stream().findFirst().or(() -> refusal));
         return next;
     }
@@ -200,16 +200,16 @@ public final class LogShipper implements AutoCloseable {
     private void push(LogFile log, int lines, byte[] body, Loki loki) throws IOException {
         switch (loki.push(body)) {
             case Loki.Answer.Accepted() -> {
-                figures.sent(log.source(), lines, body.length);
+                counters.sent(log.source(), lines, body.length);
                 refusal = Optional.empty();
             }
             case Loki.Answer.Refused(var why) -> {
-                figures.dropped(log.source(), lines);
+                counters.dropped(log.source(), lines);
                 // The text is constant, because each change is logged and that line is shipped too.
                 refusal = Optional.of("Loki rejects log lines: " + why);
             }
             case Loki.Answer.Unavailable(var why) -> {
-                figures.unavailable(log.source());
+                counters.unavailable(log.source());
                 throw new IOException(why);
             }
         }
@@ -231,12 +231,12 @@ public final class LogShipper implements AutoCloseable {
     @Override
     public void close() {
         try {
-            var isOver = round.tryLock(FAREWELL.toNanos(), TimeUnit.NANOSECONDS);
+            var isOver = round.tryLock(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             thread.interrupt();
             if (isOver) {
                 round.unlock();
             }
-            thread.join(FAREWELL);
+            thread.join(CLOSE_TIMEOUT);
         } catch (InterruptedException hurried) {
             thread.interrupt();
             Thread.currentThread().interrupt();

@@ -44,11 +44,11 @@ final class LogTail {
 
     /** The lines after a position. The rest of a file that was rotated meanwhile comes first. */
     static Piece read(Path log, Optional<Place> after) throws IOException {
-        var aside = log.resolveSibling(log.getFileName() + ".1");
+        var rotated = log.resolveSibling(log.getFileName() + ".1");
         try (var channel = FileChannel.open(log)) {
             var offset = offset(channel, after);
-            if (offset.isEmpty() && Files.exists(aside)) {
-                var rest = readAside(aside, after);
+            if (offset.isEmpty() && Files.exists(rotated)) {
+                var rest = readRotated(rotated, after);
                 if (rest.next().isPresent()) {
                     return new Piece(rest.lines(), rest.next(), true);
                 }
@@ -57,8 +57,8 @@ final class LogTail {
         }
     }
 
-    private static Piece readAside(Path aside, Optional<Place> after) throws IOException {
-        try (var channel = FileChannel.open(aside)) {
+    private static Piece readRotated(Path rotated, Optional<Place> after) throws IOException {
+        try (var channel = FileChannel.open(rotated)) {
             return read(channel, offset(channel, after).orElse(0), true);
         }
     }

@@ -48,13 +48,13 @@ record Loki(String endpoint, Map<String, String> headers) {
         return endpoint;
     }
 
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     /**
      * Too old, too long or too large. Any other error, such as a wrong path or a missing permission, can be fixed, so
      * it is retried.
      */
-    private static final List<Integer> THIS_CANNOT_BE_TAKEN = List.of(400, 413, 422);
+    private static final List<Integer> PERMANENT_REJECTIONS = List.of(400, 413, 422);
 
     /** The result of a push. */
     sealed interface Answer {
@@ -86,8 +86,8 @@ record Loki(String endpoint, Map<String, String> headers) {
             var connection = (HttpURLConnection)
                     URI.create(endpoint + "/loki/api/v1/push").toURL().openConnection();
             try {
-                connection.setConnectTimeout(PATIENCE_MILLIS);
-                connection.setReadTimeout(PATIENCE_MILLIS);
+                connection.setConnectTimeout(TIMEOUT_MILLIS);
+                connection.setReadTimeout(TIMEOUT_MILLIS);
                 // Java would follow a redirect with a GET, which succeeds without sending the lines.
                 connection.setInstanceFollowRedirects(false);
                 connection.setDoOutput(true);
@@ -111,6 +111,6 @@ record Loki(String endpoint, Map<String, String> headers) {
         if (status / 100 == 2) {
             return new Answer.Accepted();
         }
-        return THIS_CANNOT_BE_TAKEN.contains(status) ? new Answer.Refused(why) : new Answer.Unavailable(why);
+        return PERMANENT_REJECTIONS.contains(status) ? new Answer.Refused(why) : new Answer.Unavailable(why);
     }
 }

@@ -97,7 +97,7 @@ public final class PatroniKeys {
         var node = JSON.objectNode();
         Member.of(config.instance(), config.members()).ifPresent(self -> {
             var tags = self.patroni();
-            flag(node, "nofailover", tags.nofailover() || !self.mayLead());
+            flag(node, "nofailover", tags.nofailover() || !self.mayBePromoted());
             flag(node, "noloadbalance", tags.noloadbalance() || self.status().isPresent());
             flag(node, "nosync", tags.nosync());
             flag(node, "clonefrom", tags.clonefrom());
@@ -157,7 +157,7 @@ public final class PatroniKeys {
         node.put("maximum_lag_on_failover", config.settings().rpoBytes());
         node.put("failsafe_mode", true);
         if (config.settings().rpoBytes() == 0
-                && config.settings().inside().upstream().isEmpty()) {
+                && config.settings().databaseSettings().upstream().isEmpty()) {
             var eligible = (int) config.members().stream()
                     .filter(member ->
                             !member.patroni().nosync() && member.delay().isEmpty())
@@ -184,7 +184,7 @@ public final class PatroniKeys {
         });
         postgres.set("parameters", parameters);
         node.set("postgresql", postgres);
-        config.settings().inside().upstream().ifPresent(upstream -> {
+        config.settings().databaseSettings().upstream().ifPresent(upstream -> {
             var standby = JSON.objectNode();
             standby.put("host", upstream.address().value());
             standby.put("port", upstream.port());
@@ -215,10 +215,10 @@ public final class PatroniKeys {
     public static final String HISTORY = "history";
 
     /** The timeline history among those keys, or else {@code own}. */
-    public static JsonNode told(SortedMap<String, String> keys, JsonNode own) {
+    public static JsonNode historyIn(SortedMap<String, String> keys, JsonNode own) {
         try {
-            var told = PlainJson.MAPPER.readTree(keys.getOrDefault(HISTORY, ""));
-            return told.isArray() ? told : own;
+            var historyIn = PlainJson.MAPPER.readTree(keys.getOrDefault(HISTORY, ""));
+            return historyIn.isArray() ? historyIn : own;
         } catch (JsonProcessingException somebodyElses) {
             return own;
         }
@@ -230,10 +230,10 @@ public final class PatroniKeys {
      *
      * @param leader its {@code patroni_name}
      */
-    public static JsonNode succeeded(JsonNode history, JsonNode told, String leader, Instant since) {
+    public static JsonNode succeeded(JsonNode history, JsonNode historyIn, String leader, Instant since) {
         var lines = JSON.arrayNode();
         for (var line : history) {
-            var known = StreamSupport.stream(told.spliterator(), false)
+            var known = StreamSupport.stream(historyIn.spliterator(), false)
                     .filter(other -> other.size() == WHOLE_LINE
                             && other.get(0).equals(line.get(0))
                             && other.get(1).asLong() == line.get(1).asLong())

@@ -57,7 +57,7 @@ public final class PatroniWords {
 
     /** Whether it holds the leader key of a standby cluster. */
     public static boolean isStandbyLeader(AgentReport report, AgentConfig config) {
-        return config.settings().inside().upstream().isPresent() && report.holdsAsStandby();
+        return config.settings().databaseSettings().upstream().isPresent() && report.holdsKeyAsStandby();
     }
 
     /** Where clients find a member's server. */

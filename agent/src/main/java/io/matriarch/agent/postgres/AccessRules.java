@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * @param osUser the OS account that may log in as the superuser through the Unix socket
  * @param replicator the role with which members stream
  * @param declared the declared rules, which follow those that the cluster needs to work
- * @param standing the present role of this instance
+ * @param instanceRole the present role of this instance
  * @param encrypted the members that may replicate over TLS only
  * @param others the method for users that no declared rule matches
  * @see <a href="https://www.postgresql.org/docs/15/auth-pg-hba-conf.html">pg_hba.conf</a>
@@ -51,7 +51,7 @@ public record AccessRules(
         String osUser,
         RoleName replicator,
         AccessSpec declared,
-        Standing standing,
+        InstanceRole instanceRole,
         List<NodeAddress> encrypted,
         String others) {
 
@@ -69,13 +69,13 @@ public record AccessRules(
      * @param role its present role, which may differ from the declared one
      * @param offlineQuery whether it is tagged for slow queries, in any role
      */
-    record Standing(DeclaredRole role, boolean offlineQuery) {
+    record InstanceRole(DeclaredRole role, boolean offlineQuery) {
 
-        static Standing of(Member member, boolean primary) {
+        static InstanceRole of(Member member, boolean primary) {
             var declared = member.declared()
                     .filter(role -> role != DeclaredRole.PRIMARY)
                     .orElse(DeclaredRole.REPLICA);
-            return new Standing(
+            return new InstanceRole(
                     primary ? DeclaredRole.PRIMARY : declared,
                     member.tags().filter(InstanceTags::offlineQuery).isPresent());
         }
@@ -89,7 +89,7 @@ public record AccessRules(
                 settings.cluster(),
                 settings.address(),
                 settings.members(),
-                Standing.of(self, primary),
+                InstanceRole.of(self, primary),
                 osUser,
                 settings.members().stream()
                         .filter(member -> settings.cluster()
@@ -106,16 +106,16 @@ public record AccessRules(
             ClusterSettings cluster,
             NodeAddress own,
             List<Member> members,
-            Standing standing,
+            InstanceRole instanceRole,
             String osUser,
             List<NodeAddress> encrypted) {
         return new AccessRules(
                 own,
                 members,
                 osUser,
-                cluster.inside().replicationRole(),
+                cluster.databaseSettings().replicationRole(),
                 withSidecars(cluster, withOtherSite(cluster)),
-                standing,
+                instanceRole,
                 encrypted,
                 new DefaultParameters(cluster).arePigstys() ? "reject" : passwordMethod(cluster));
     }
@@ -137,12 +137,12 @@ public record AccessRules(
             boolean primary,
             Optional<String> inherited,
             AcceptedRules known) {
-        var rules = of(cluster, self.address(), members, Standing.of(self, primary), "", List.of())
+        var rules = of(cluster, self.address(), members, InstanceRole.of(self, primary), "", List.of())
                 .inForce(known);
-        var ofPooler = cluster.around().pooler().flatMap(PoolerSpec::access).orElse(AccessSpec.NONE);
+        var ofPooler = cluster.sidecars().pooler().flatMap(PoolerSpec::access).orElse(AccessSpec.NONE);
         return new RuleFiles(
-                inherited.map(text -> rules.hostBased(text, true)).orElseGet(rules::hostBased),
-                String.join("\n", inherited.map(rules::declaredAnd).orElseGet(rules::declaredRules)),
+                inherited.map(text -> rules.hbaText(text, true)).orElseGet(rules::hbaText),
+                String.join("\n", inherited.map(rules::declaredAndInherited).orElseGet(rules::declaredRules)),
                 String.join("\n", rules.ofPoolerClients(cluster, ofPooler)),
                 List.copyOf(rules.memberNetworks()));
     }
@@ -152,7 +152,7 @@ public record AccessRules(
             ClusterSettings cluster, List<Member> members, Optional<String> inherited, AcceptedRules known) {
         var instances = members.stream()
                 .collect(Collectors.toMap(
-                        member -> Standing.of(member, false),
+                        member -> InstanceRole.of(member, false),
                         member -> member,
                         (first, _) -> first,
                         LinkedHashMap::new))
@@ -162,7 +162,7 @@ public record AccessRules(
                         .map(primary -> files(cluster, members, member, primary, inherited, known)));
         var otherSite = SitePair.of(cluster).stream().flatMap(pair -> pair.hosts().stream());
         return AdmittedNetworks.of(
-                instances.toList(), otherSite.map(AccessRules::single).toList());
+                instances.toList(), otherSite.map(AccessRules::singleHost).toList());
     }
 
     /** The rule files of an agent's own instance. */
@@ -182,7 +182,7 @@ public record AccessRules(
         if (!new DefaultParameters(cluster).arePigstys()) {
             return declared;
         }
-        var users = Stream.concat(Stream.of(MetricsSpec.ROLE.name()), cluster.askers().values().stream())
+        var users = Stream.concat(Stream.of(MetricsSpec.ROLE.name()), cluster.poolerAuthUsers().values().stream())
                 .distinct()
                 .map(role -> Quoting.identifier(role.value()))
                 .collect(Collectors.joining(","));
@@ -194,9 +194,9 @@ public record AccessRules(
     }
 
     private static AccessSpec withOtherSite(ClusterSettings cluster) {
-        var declared = cluster.inside().access().orElse(AccessSpec.NONE);
+        var declared = cluster.databaseSettings().access().orElse(AccessSpec.NONE);
         var lines = ofOtherSite(
-                cluster, "replication,all", cluster.inside().replicationRole().value());
+                cluster, "replication,all", cluster.databaseSettings().replicationRole().value());
         return lines.isEmpty()
                 ? declared
                 : declared.and(new AccessRule("The other site.", AccessRule.Scope.EVERYWHERE, lines));
@@ -207,7 +207,7 @@ public record AccessRules(
         var method = users.equals("all") ? passwordMethod(cluster) : "scram-sha-256";
         return SitePair.of(cluster).stream()
                 .flatMap(pair -> pair.hosts().stream())
-                .map(host -> new AccessRule.Line(type, databases, users, Optional.of(single(host)), method))
+                .map(host -> new AccessRule.Line(type, databases, users, Optional.of(singleHost(host)), method))
                 .toList();
     }
 
@@ -219,7 +219,7 @@ public record AccessRules(
     }
 
     private AccessRules withDeclared(AccessSpec other) {
-        return new AccessRules(own, members, osUser, replicator, other, standing, encrypted, others);
+        return new AccessRules(own, members, osUser, replicator, other, instanceRole, encrypted, others);
     }
 
     /**
@@ -251,7 +251,7 @@ public record AccessRules(
     }
 
     /** The text of pg_hba.conf. */
-    String hostBased() {
+    String hbaText() {
         var rules = new ArrayList<String>();
         rules.add("# Written by Matriarch; changes made here are lost.");
         rules.add("# The superuser: the agent only, from this node only.");
@@ -262,7 +262,7 @@ public record AccessRules(
         rules.add("# The members, and declared standbys of the cluster: to stream, to clone and to rewind.");
         memberNetworks().forEach(network -> rules.addAll(ofMember(network)));
         declared.rules().stream()
-                .filter(this::holds)
+                .filter(this::applies)
                 .flatMap(one -> one.lines().stream())
                 .filter(this::isOfStandbys)
                 .forEach(line -> rules.addAll(rules(line)));
@@ -282,8 +282,8 @@ public record AccessRules(
      *
      * @param pools whether PgBouncer connects on behalf of clients
      */
-    String hostBased(String inherited, boolean pools) {
-        var theirs = declaredAnd(inherited);
+    String hbaText(String inherited, boolean pools) {
+        var theirs = declaredAndInherited(inherited);
         var rules = new ArrayList<String>();
         rules.add("# Written by Matriarch; changes made here are lost.");
         if (!trustsLocalSuperuser(theirs)) {
@@ -300,7 +300,7 @@ public record AccessRules(
         return String.join("\n", rules) + "\n";
     }
 
-    private List<String> declaredAnd(String inherited) {
+    private List<String> declaredAndInherited(String inherited) {
         var rules = declaredRules();
         if (!declared.exhaustive()) {
             rules.add("# As they were when the cluster was adopted.");
@@ -321,7 +321,7 @@ public record AccessRules(
 
     private List<String> declaredRules() {
         var rules = new ArrayList<String>();
-        declared.rules().stream().filter(this::holds).forEach(one -> {
+        declared.rules().stream().filter(this::applies).forEach(one -> {
             // A backslash at its end would continue the comment on the line of the first rule.
             rules.add("# " + (one.title().isEmpty() ? "Declared." : one.title().replaceFirst("\\\\+$", "")));
             one.lines().forEach(line -> rules.addAll(rules(line)));
@@ -333,7 +333,7 @@ public record AccessRules(
     private List<String> ofMember(String network) {
         var demandsTls = network.equals(LOOPBACK)
                 ? !members.isEmpty() && encrypted.size() == members.size()
-                : encrypted.stream().map(AccessRules::single).anyMatch(network::equals);
+                : encrypted.stream().map(AccessRules::singleHost).anyMatch(network::equals);
         var role = replicator.value();
         return demandsTls
                 ? List.of(
@@ -381,7 +381,7 @@ public record AccessRules(
     private List<String> ofPoolerClients(ClusterSettings cluster, AccessSpec ofPooler) {
         var rules = new ArrayList<String>();
         ofPooler.rules().stream()
-                .filter(this::holds)
+                .filter(this::applies)
                 .flatMap(one -> one.lines().stream())
                 .forEach(line -> rules.addAll(rules(line)));
         if (cluster.value(NamedSetting.SITE_FORWARD).orElseThrow()) {
@@ -399,12 +399,12 @@ public record AccessRules(
      * and PgBouncer.
      */
     private static List<String> withPassword(List<Member> members) {
-        return Stream.concat(PrivateNetworks.ALL.stream(), members.stream().map(member -> single(member.address())))
+        return Stream.concat(PrivateNetworks.ALL.stream(), members.stream().map(member -> singleHost(member.address())))
                 .toList();
     }
 
     /** The text of pg_ident.conf. The server's account may log in as the superuser, and so may the agent's, which is root if it is another. */
-    String identities(String agentUser) {
+    String identText(String agentUser) {
         return "# Written by Matriarch; changes made here are lost.\n"
                 + Stream.of(osUser, agentUser)
                         .distinct()
@@ -413,13 +413,13 @@ public record AccessRules(
                         .collect(Collectors.joining());
     }
 
-    private boolean holds(AccessRule rule) {
+    private boolean applies(AccessRule rule) {
         return switch (rule.scope()) {
             case EVERYWHERE -> true;
-            case ON_THE_PRIMARY -> standing.role() == DeclaredRole.PRIMARY;
-            case ON_REPLICAS -> standing.role() == DeclaredRole.REPLICA;
-            case ON_OFFLINE_INSTANCES -> standing.role() == DeclaredRole.OFFLINE || standing.offlineQuery();
-            case ON_DELAYED_INSTANCES -> standing.role() == DeclaredRole.DELAYED;
+            case ON_THE_PRIMARY -> instanceRole.role() == DeclaredRole.PRIMARY;
+            case ON_REPLICAS -> instanceRole.role() == DeclaredRole.REPLICA;
+            case ON_OFFLINE_INSTANCES -> instanceRole.role() == DeclaredRole.OFFLINE || instanceRole.offlineQuery();
+            case ON_DELAYED_INSTANCES -> instanceRole.role() == DeclaredRole.DELAYED;
         };
     }
 
@@ -431,7 +431,7 @@ public record AccessRules(
 
     private Set<String> ownNetworks() {
         var networks = new LinkedHashSet<String>();
-        networks.add(single(own));
+        networks.add(singleHost(own));
         if (isLoopback(own)) {
             networks.add("127.0.0.1/32");
         }
@@ -444,8 +444,8 @@ public record AccessRules(
      */
     private Set<String> memberNetworks() {
         var networks = new LinkedHashSet<String>();
-        networks.add(single(own));
-        members.forEach(member -> networks.add(single(member.address())));
+        networks.add(singleHost(own));
+        members.forEach(member -> networks.add(singleHost(member.address())));
         if (networks.stream().anyMatch(network -> network.startsWith("127."))) {
             networks.add(LOOPBACK);
         }
@@ -456,7 +456,7 @@ public record AccessRules(
         return "%-5s %-15s %-10s %-18s %s".formatted(type, databases, user, network, method);
     }
 
-    private static String single(NodeAddress address) {
+    private static String singleHost(NodeAddress address) {
         return address.value() + (InetAddress.ofLiteral(address.value()) instanceof Inet6Address ? "/128" : "/32");
     }
 

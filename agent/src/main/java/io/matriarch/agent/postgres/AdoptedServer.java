@@ -3,14 +3,14 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.internal.catalog.Convergence;
+import io.matriarch.agent.postgres.internal.catalog.CatalogSync;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import java.util.TreeMap;
  */
 public final class AdoptedServer implements AutoCloseable {
 
-    private static final Duration ANSWER = Duration.ofSeconds(20);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
 
     private final Home home;
     private final ServerSettings settings;
@@ -55,21 +55,21 @@ public final class AdoptedServer implements AutoCloseable {
         if (!server.adopt() || ask(Sql::acceptsWrites) != primary) {
             throw new IOException("PostgreSQL is not running as a " + (primary ? "primary" : "standby"));
         }
-        server.certify();
-        keepForClones();
+        server.ensureCertificates();
+        saveConfigurationForClones();
         if (primary) {
-            check(ask(connection -> SqlStep.execute(connection, Convergence.forMembers(connection, settings))));
+            check(ask(connection -> SqlStep.execute(connection, CatalogSync.forMembers(connection, settings))));
         }
     }
 
-    private void keepForClones() throws IOException {
+    private void saveConfigurationForClones() throws IOException {
         var hbaFile = Path.of(Files.readAllLines(saved.resolve("paths")).get(1));
         InheritedConfiguration.of(home).orElseThrow().withIncludedNames(hbaFile).copyInto(home.data(), files);
     }
 
     /** Creates the slots that the standbys of a standby cluster's leader are going to use. */
     public void createSlots() throws IOException {
-        check(ask(connection -> SqlStep.execute(connection, Convergence.forSlots(connection, settings, false))));
+        check(ask(connection -> SqlStep.execute(connection, CatalogSync.forSlots(connection, settings, false))));
     }
 
     private static void check(List<Shortfall> failures) throws IOException {
@@ -84,8 +84,8 @@ public final class AdoptedServer implements AutoCloseable {
 
     /** Takes over only the files. The server may be stopped, or in any role. */
     public void takeFiles() throws IOException {
-        server.certify();
-        keepForClones();
+        server.ensureCertificates();
+        saveConfigurationForClones();
         redirect("", InheritedConfiguration.captured(saved));
     }
 
@@ -131,7 +131,7 @@ public final class AdoptedServer implements AutoCloseable {
         var own = home.data().resolve(name);
         if (isElsewhere(used, own)) {
             var inherited = InheritedConfiguration.of(home).orElseThrow();
-            files.write(own, name.equals(InheritedConfiguration.HBA) ? inherited.hostBased() : inherited.identities());
+            files.write(own, name.equals(InheritedConfiguration.HBA) ? inherited.hbaText() : inherited.identText());
             files.link(used, own);
         }
     }
@@ -141,8 +141,8 @@ public final class AdoptedServer implements AutoCloseable {
         return !own.equals(directory.toRealPath().resolve(used.getFileName()));
     }
 
-    private <T> T ask(Sql.Question<T> question) throws IOException {
-        var answer = sql.ask(ANSWER, question);
+    private <T> T ask(Sql.Query<T> question) throws IOException {
+        var answer = sql.ask(QUERY_TIMEOUT, question);
         return answer.toOptional().orElseThrow(() -> new IOException("cannot query PostgreSQL: " + answer.problem()));
     }
 

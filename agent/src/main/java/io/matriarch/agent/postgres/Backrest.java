@@ -13,7 +13,7 @@ import io.matriarch.agent.postgres.internal.backup.BackrestRestore;
 import io.matriarch.agent.postgres.internal.backup.BackupExpiry;
 import io.matriarch.agent.postgres.internal.backup.BackupRetries;
 import io.matriarch.agent.postgres.internal.backup.Repositories;
-import io.matriarch.agent.postgres.internal.backup.RepositoryRoom;
+import io.matriarch.agent.postgres.internal.backup.RepositorySpace;
 import io.matriarch.agent.postgres.internal.backup.RestoreSources;
 import io.matriarch.agent.postgres.internal.backup.Stanza;
 import io.matriarch.agent.postgres.internal.backup.StanzaOwnership;
@@ -25,12 +25,12 @@ import io.matriarch.agent.postgres.internal.server.DiskSpace;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
 import io.matriarch.protocol.agent.ArchiveReport;
-import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.agent.ResourceHeadroom.Disk;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.spec.S3Spec;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -58,16 +58,16 @@ public final class Backrest implements Backups {
     private static final Logger LOG = LoggerFactory.getLogger(Backrest.class);
 
     /** A standby's check waits this long for its mirror, so that the report is usually up to date. */
-    private static final Duration MIRRORING = Duration.ofSeconds(2);
+    private static final Duration MIRROR_WAIT = Duration.ofSeconds(2);
 
-    private static final Duration LONGEST_ARCHIVING = Duration.ofMinutes(1);
+    private static final Duration ARCHIVING_TIMEOUT = Duration.ofMinutes(1);
 
     private final Home home;
     private final BackrestFiles files;
     private final DataInspection inspection;
     private final Repositories repositories;
     private final BackrestRestore restore;
-    private final RepositoryRoom room;
+    private final RepositorySpace space;
     private final BackrestBackup backup;
     private final BackupRetries retries;
     private final BackupExpiry expiry;
@@ -89,7 +89,7 @@ public final class Backrest implements Backups {
         inspection = DataInspection.of(home, account);
         repositories = new Repositories(home, account, ticker);
         restore = new BackrestRestore(home, account, new RestoreSources(repositories, inspection));
-        room = new RepositoryRoom(home, disks);
+        space = new RepositorySpace(home, disks);
         backup = new BackrestBackup(home, account, ticker);
         retries = new BackupRetries(ticker);
         // pgBackRest fails a backup, an expiry or a change of the stanza while another one runs, in either repository.
@@ -118,22 +118,22 @@ public final class Backrest implements Backups {
     }
 
     @Override
-    public ArchiveReport look(ServerSettings settings, boolean leads) {
-        var backups = settings.cluster().around().backups().orElse(BackupSpec.LOCAL);
-        var lack = lack(settings, 0);
-        IntPredicate hasRoom = number -> room.takesWal(backups, number);
-        hold(lack.isPresent()
-                && !IntStream.rangeClosed(1, backups.repositories()).allMatch(hasRoom));
+    public ArchiveReport inspect(ServerSettings settings, boolean leads) {
+        var backups = settings.cluster().sidecars().backups().orElse(BackupSpec.LOCAL);
+        var spaceShortage = spaceShortage(settings, 0);
+        IntPredicate hasSpace = number -> space.takesWal(backups, number);
+        suspendArchiving(spaceShortage.isPresent()
+                && !IntStream.rangeClosed(1, backups.repositories()).allMatch(hasSpace));
         queue.limit(backups);
         if (!leads) {
             mirror.follow(settings, false);
-            mirror.catchUp(MIRRORING);
+            mirror.catchUp(MIRROR_WAIT);
         }
         try {
             var declared = repositories.declared(settings.instance().cluster());
             var found = leads
-                    ? watch.asPrimary(settings, backups, declared, hasRoom)
-                    : watch.asStandby(settings, backups, declared, hasRoom);
+                    ? watch.asPrimary(settings, backups, declared, hasSpace)
+                    : watch.asStandby(settings, backups, declared, hasSpace);
             if (leads) {
                 // Only now: a new primary has to archive the WAL that it has kept before anything else.
                 mirror.follow(settings, true);
@@ -146,9 +146,9 @@ public final class Backrest implements Backups {
             return new ArchiveReport(
                     found.backups(),
                     found.archivedUpTo(),
-                    lack.filter(_ -> leads)
+                    spaceShortage.filter(_ -> leads)
                             .or(found::trouble)
-                            .map(said -> lacking(settings).orElse(said))
+                            .map(said -> missingCaFile(settings).orElse(said))
                             .or(() -> expiry.failure().filter(_ -> leads)),
                     Optional.empty(),
                     found.unarchived(),
@@ -158,15 +158,15 @@ public final class Backrest implements Backups {
         }
     }
 
-    private Optional<String> lack(ServerSettings settings, long bytes) {
-        return settings.cluster().around().backups().flatMap(backups -> room.lack(backups, bytes));
+    private Optional<String> spaceShortage(ServerSettings settings, long bytes) {
+        return settings.cluster().sidecars().backups().flatMap(backups -> space.shortage(backups, bytes));
     }
 
     /**
      * Suspends or resumes archiving. While it is suspended, WAL is dropped; afterwards the gap is found and filled as
      * after a promotion.
      */
-    private void hold(boolean isFull) {
+    private void suspendArchiving(boolean isFull) {
         try {
             if (isFull) {
                 Files.createDirectories(files.directory());
@@ -191,9 +191,9 @@ public final class Backrest implements Backups {
     }
 
     /** Explains a missing CA file, which pgBackRest's own error does not name. */
-    private static Optional<String> lacking(ServerSettings settings) {
+    private static Optional<String> missingCaFile(ServerSettings settings) {
         return settings.cluster()
-                .around()
+                .sidecars()
                 .backups()
                 .flatMap(BackupSpec::s3)
                 .flatMap(S3Spec::authorities)
@@ -240,12 +240,12 @@ public final class Backrest implements Backups {
                 }
             }
             var type = before.values().stream().anyMatch(watch::needsFull) ? BackupType.FULL : asked;
-            var lack = before.values().stream()
+            var spaceShortage = before.values().stream()
                     .filter(_ -> declared.size() == 1)
                     .findFirst()
-                    .flatMap(stanza -> lack(settings, expectedBytes(stanza, type)));
-            if (lack.isPresent()) {
-                return new Outcome.Failed(lack.get());
+                    .flatMap(stanza -> spaceShortage(settings, expectedBytes(stanza, type)));
+            if (spaceShortage.isPresent()) {
+                return new Outcome.Failed(spaceShortage.get());
             }
             var outcome = backup.take(settings, targets, type, progress);
             var damage = before.entrySet().stream()
@@ -267,7 +267,7 @@ public final class Backrest implements Backups {
                 .ifPresent(_ -> expiry.allow(
                         repository,
                         after,
-                        settings.cluster().around().backups().orElse(BackupSpec.LOCAL),
+                        settings.cluster().sidecars().backups().orElse(BackupSpec.LOCAL),
                         () -> ownership.owns(settings, repository, repository.info())));
         return taken.filter(SystemArchive.StoredBackup::damaged)
                 .map(stored ->
@@ -281,10 +281,10 @@ public final class Backrest implements Backups {
 
     @Override
     public Outcome restore(
-            ServerSettings settings, OperationId operation, Restoration restoration, Consumer<Progress> progress) {
+            ServerSettings settings, OperationId operation, RestoreSpec restoration, Consumer<Progress> progress) {
         // The orchestrator names the source only after it has had the WAL archived.
         if (restoration.source().isEmpty()) {
-            integrity.archiveLatest(settings, LONGEST_ARCHIVING);
+            integrity.archiveLatest(settings, ARCHIVING_TIMEOUT);
         }
         return restore.make(settings, settings.instance().cluster(), operation, restoration, progress);
     }

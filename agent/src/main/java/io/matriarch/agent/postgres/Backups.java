@@ -6,11 +6,11 @@ import io.matriarch.agent.postgres.internal.IntegrityWork;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The repository of a server's backups. Calls block; {@link #look} may run during a backup. */
+/** The repository of a server's backups. Calls block; {@link #inspect} may run during a backup. */
 public interface Backups {
 
     /**
@@ -18,14 +18,14 @@ public interface Backups {
      *
      * @param leads whether the server accepts writes; if so, its stanza is created or upgraded first
      */
-    ArchiveReport look(ServerSettings settings, boolean leads);
+    ArchiveReport inspect(ServerSettings settings, boolean leads);
 
     /**
      * Restores a backup and replays WAL up to the target, in a directory beside the one in use. The result has a new
      * timeline. A failure leaves nothing behind.
      */
     Outcome restore(
-            ServerSettings settings, OperationId operation, Restoration restoration, Consumer<Progress> progress);
+            ServerSettings settings, OperationId operation, RestoreSpec restoration, Consumer<Progress> progress);
 
     /** Backs up a running primary, and then expires old backups. */
     Outcome take(ServerSettings settings, BackupType type, Consumer<Progress> progress);

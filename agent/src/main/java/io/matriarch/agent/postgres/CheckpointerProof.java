@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 final class CheckpointerProof {
 
-    private static final Duration CHECKPOINT = Duration.ofMinutes(10);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
 
     private boolean proven;
 
@@ -24,14 +24,14 @@ final class CheckpointerProof {
     private Optional<Thread> checkpoint = Optional.empty();
 
     synchronized void configured(String waitsFor) {
-        if (waitsFor.equals(Configuration.NOBODY)) {
+        if (waitsFor.equals(Configuration.NO_STANDBYS)) {
             proven = false;
             voided++;
         }
     }
 
     synchronized void started(String waitsFor) {
-        proven = !waitsFor.equals(Configuration.NOBODY);
+        proven = !waitsFor.equals(Configuration.NO_STANDBYS);
     }
 
     /** Requests a checkpoint in the background unless there is a proof already, and returns whether there is. */
@@ -45,7 +45,7 @@ final class CheckpointerProof {
 
     private void prove(Supplier<Sql> connections, long before) {
         try (var sql = connections.get()) {
-            if (sql.ask(CHECKPOINT, CheckpointerProof::checkpoint).toOptional().orElse(false)) {
+            if (sql.ask(CHECKPOINT_TIMEOUT, CheckpointerProof::checkpoint).toOptional().orElse(false)) {
                 succeeded(before);
             }
         }
@@ -57,7 +57,7 @@ final class CheckpointerProof {
 
     /** Once a new connection shows the setting, the postmaster has signaled the checkpointer. */
     private static boolean checkpoint(Connection connection) throws SQLException {
-        if (Counting.waitsFor(connection).equals(Configuration.NOBODY)) {
+        if (SyncStandbyConfig.standbyNames(connection).equals(Configuration.NO_STANDBYS)) {
             return false;
         }
         try (var statement = connection.createStatement()) {

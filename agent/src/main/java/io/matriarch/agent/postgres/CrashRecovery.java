@@ -29,7 +29,7 @@ final class CrashRecovery {
                 "--local_preload_libraries=",
                 "template0");
         var ran = commands.withShortOutput().runWhileActive(words, LONGEST_IDLE, _ -> {});
-        if (!(ran instanceof ProgramRunner.Ran.Exited exited && exited.succeeded())) {
+        if (!(ran instanceof ProgramRunner.Result.Exited exited && exited.succeeded())) {
             LOG.warn("the crash recovery in single-user mode has failed: {}", ran);
         }
     }

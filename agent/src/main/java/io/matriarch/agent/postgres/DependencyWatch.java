@@ -28,9 +28,9 @@ final class DependencyWatch implements AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ManagedServer server;
-    private final Declarations declarations;
+    private final DeclaredState declarations;
 
-    DependencyWatch(ManagedServer server, Declarations declarations) {
+    DependencyWatch(ManagedServer server, DeclaredState declarations) {
         this.server = server;
         this.declarations = declarations;
     }

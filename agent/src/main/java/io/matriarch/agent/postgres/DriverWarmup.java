@@ -16,7 +16,7 @@ public final class DriverWarmup {
     /** Runs one health check and discards the result. Only reads, so it may run beside another agent. */
     public static void run(Home home, ServerSettings settings, Ticker ticker) {
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
-            sql.ask(TIMEOUT, new Look(new PendingParameters())::at);
+            sql.ask(TIMEOUT, new StatusQuery(new PendingParameters())::run);
         }
     }
 }

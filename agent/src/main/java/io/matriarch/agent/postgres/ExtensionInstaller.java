@@ -25,51 +25,51 @@ import org.slf4j.LoggerFactory;
 public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExtensionInstaller.class);
-    private static final Duration AGAIN = Duration.ofMinutes(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMinutes(5);
 
     private final PackageManager packages;
-    private final Consumer<Optional<String>> trouble;
-    private final LinkedBlockingQueue<Optional<Wish>> wishes = new LinkedBlockingQueue<>();
-    private @Nullable Wish told;
-    private volatile @Nullable Wish tried;
-    private volatile Runnable arrived = () -> {};
+    private final Consumer<Optional<String>> problemListener;
+    private final LinkedBlockingQueue<Optional<Request>> requests = new LinkedBlockingQueue<>();
+    private @Nullable Request requested;
+    private volatile @Nullable Request tried;
+    private volatile Runnable onInstalled = () -> {};
 
-    private record Wish(SortedSet<String> extensions, Programs programs) {}
+    private record Request(SortedSet<String> extensions, Programs programs) {}
 
-    ExtensionInstaller(PackageManager packages, Consumer<Optional<String>> trouble) {
+    ExtensionInstaller(PackageManager packages, Consumer<Optional<String>> problemListener) {
         this.packages = packages;
-        this.trouble = trouble;
+        this.problemListener = problemListener;
         Thread.ofVirtual().name("extensions").start(this::run);
     }
 
     /**
      * Starts the thread.
      *
-     * @param trouble is called with what cannot be installed and why, and with empty once nothing is missing
+     * @param problemListener is called with what cannot be installed and why, and with empty once nothing is missing
      */
-    public static ExtensionInstaller start(Path workingDirectory, Consumer<Optional<String>> trouble) {
-        return new ExtensionInstaller(Apt.of(workingDirectory), trouble);
+    public static ExtensionInstaller start(Path workingDirectory, Consumer<Optional<String>> problemListener) {
+        return new ExtensionInstaller(Apt.of(workingDirectory), problemListener);
     }
 
     /** From now on the callback runs after each installation. */
-    public void begin(Runnable arrived) {
-        this.arrived = arrived;
+    public void begin(Runnable onInstalled) {
+        this.onInstalled = onInstalled;
     }
 
     @Override
-    public synchronized boolean mayCome(Collection<String> extensions, Programs programs) {
-        var wish = new Wish(new TreeSet<>(extensions), programs);
-        if (!wish.equals(told)) {
-            told = wish;
-            wishes.add(Optional.of(wish));
+    public synchronized boolean requestInstall(Collection<String> extensions, Programs programs) {
+        var request = new Request(new TreeSet<>(extensions), programs);
+        if (!request.equals(requested)) {
+            requested = request;
+            requests.add(Optional.of(request));
         }
-        return !wish.equals(tried);
+        return !request.equals(tried);
     }
 
     private void run() {
         try {
-            for (var wish = wishes.take(); wish.isPresent(); wish = next(wish)) {
-                supply(wish.get());
+            for (var request = requests.take(); request.isPresent(); request = next(request)) {
+                supply(request.get());
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
@@ -77,36 +77,36 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
     }
 
     /** The next request, or the same one after a pause: an operator may have fixed the cause of a failure. */
-    private Optional<Wish> next(Optional<Wish> before) throws InterruptedException {
-        var next = wishes.poll(AGAIN.toMillis(), TimeUnit.MILLISECONDS);
+    private Optional<Request> next(Optional<Request> before) throws InterruptedException {
+        var next = requests.poll(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return next == null ? before : next;
     }
 
-    private void supply(Wish wish) {
+    private void supply(Request request) {
         var installed = new ArrayList<String>();
-        var problems = problems(wish, installed);
-        trouble.accept(Optional.of(String.join("; ", problems)).filter(_ -> !problems.isEmpty()));
-        tried = wish;
+        var problems = problems(request, installed);
+        problemListener.accept(Optional.of(String.join("; ", problems)).filter(_ -> !problems.isEmpty()));
+        tried = request;
         if (!installed.isEmpty()) {
-            arrived.run();
+            onInstalled.run();
         }
     }
 
     /** Installs what is missing, and returns the failures. */
-    private List<String> problems(Wish wish, List<String> installed) {
-        var lacking = wish.extensions().stream()
-                .filter(extension -> !wish.programs().hasExtension(extension))
+    private List<String> problems(Request request, List<String> installed) {
+        var lacking = request.extensions().stream()
+                .filter(extension -> !request.programs().hasExtension(extension))
                 .toList();
         if (lacking.isEmpty()) {
             return List.of();
         }
-        var server = packages.owner(wish.programs().of("postgres"));
+        var server = packages.owner(request.programs().of("postgres"));
         if (server.isEmpty()) {
             return List.of("cannot install %s: PostgreSQL on this host is not from Debian packages"
                     .formatted(String.join(", ", lacking)));
         }
-        var major = wish.programs().major();
-        if (!wish.equals(tried)
+        var major = request.programs().major();
+        if (!request.equals(tried)
                 && lacking.stream().anyMatch(extension -> find(extension, major).isEmpty())) {
             packages.refresh();
         }
@@ -142,6 +142,6 @@ public final class ExtensionInstaller implements ExtensionSupply, AutoCloseable 
     /** Ends the thread. An installation in progress goes on, even if the agent exits. */
     @Override
     public void close() {
-        wishes.add(Optional.empty());
+        requests.add(Optional.empty());
     }
 }

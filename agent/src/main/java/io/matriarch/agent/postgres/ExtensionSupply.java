@@ -14,5 +14,5 @@ interface ExtensionSupply {
      * @param programs of the server that needs them
      * @return whether some may still be installed
      */
-    boolean mayCome(Collection<String> extensions, Programs programs);
+    boolean requestInstall(Collection<String> extensions, Programs programs);
 }

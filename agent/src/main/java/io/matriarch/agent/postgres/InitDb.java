@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class InitDb {
 
     private static final Logger LOG = LoggerFactory.getLogger(InitDb.class);
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final String SAFE_LOCALE = "C";
     private static final int FIRST_WITH_CHECKSUMS_BY_DEFAULT = 18;
 
@@ -105,12 +105,12 @@ final class InitDb {
         } else if (programs.major() >= FIRST_WITH_CHECKSUMS_BY_DEFAULT) {
             words.add("--no-data-checksums");
         }
-        return switch (commands.run(words, LONGEST)) {
-            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
-            case ProgramRunner.Ran.Exited exited -> new Outcome.Failed(exited.errors());
-            case ProgramRunner.Ran.TimedOut(var program) ->
-                new Outcome.TimedOut(program + " took more than " + Durations.text(LONGEST));
-            case ProgramRunner.Ran.NotStarted(var why) -> new Outcome.Failed(why);
+        return switch (commands.run(words, TIMEOUT)) {
+            case ProgramRunner.Result.Exited exited when exited.succeeded() -> new Outcome.Done();
+            case ProgramRunner.Result.Exited exited -> new Outcome.Failed(exited.errors());
+            case ProgramRunner.Result.TimedOut(var program) ->
+                new Outcome.TimedOut(program + " took more than " + Durations.text(TIMEOUT));
+            case ProgramRunner.Result.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
 }

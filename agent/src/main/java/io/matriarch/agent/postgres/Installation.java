@@ -5,7 +5,7 @@ import io.matriarch.agent.internal.access.AcceptedRules;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
-import io.matriarch.agent.postgres.internal.discard.GivenUpFile;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalFile;
 import io.matriarch.agent.postgres.internal.disk.DiskOverrides;
 import io.matriarch.agent.postgres.internal.parameter.AutoConfiguration;
 import io.matriarch.agent.postgres.internal.parameter.DeclaredParameters;
@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server's directories and configuration files on the disk. On a primary {@link #waitFor} runs beside a reconfiguration, so the methods that
+ * A server's directories and configuration files on the disk. On a primary {@link #setStandbyNames} runs beside a reconfiguration, so the methods that
  * those two call to write files are synchronized.
  */
 final class Installation {
@@ -54,14 +54,14 @@ final class Installation {
      */
     record Role(ServerRole role, Optional<Timeline> timeline) {}
 
-    private static final Duration EDITOR_WRITES = Duration.ofMillis(30);
+    private static final Duration EDITOR_SETTLE_TIME = Duration.ofMillis(30);
 
     private final Home home;
     private final OsAccount account;
     private final ServerFiles files;
     private final BackrestFiles backrest;
     private final DeclaredParameters parameters;
-    private final Certificate certificate;
+    private final SelfSignedCertificate certificate;
     private final AutoConfiguration altered;
     private final ReplicationLogin login;
     private final CheckpointerProof checkpointer = new CheckpointerProof();
@@ -76,7 +76,7 @@ final class Installation {
         this.files = files;
         this.parameters = parameters;
         backrest = new BackrestFiles(home);
-        certificate = new Certificate(home, commands, files);
+        certificate = new SelfSignedCertificate(home, commands, files);
         altered = new AutoConfiguration(home.data(), files);
         login = new ReplicationLogin(passwordFile(), files);
     }
@@ -98,20 +98,20 @@ final class Installation {
     }
 
     Configuration configuration(ServerSettings settings) throws IOException {
-        return configuration(settings, waitsFor(), isDelayed());
+        return configuration(settings, standbyNames(), isDelayed());
     }
 
-    private Configuration configuration(ServerSettings settings, String waitsFor, boolean delays) throws IOException {
+    private Configuration configuration(ServerSettings settings, String standbyNames, boolean delays) throws IOException {
         return new Configuration(
                 settings,
                 parameters.of(settings),
                 files.socketDirectory(home.sockets(), settings.cluster().port()),
                 passwordFile(),
-                waitsFor,
-                settings.cluster().around().backups().map(_ -> backrest.archiveCommand(settings)),
+                standbyNames,
+                settings.cluster().sidecars().backups().map(_ -> backrest.archiveCommand(settings)),
                 MemberSettings.delay(settings).filter(_ -> delays),
                 certificate.files(),
-                settings.cluster().around().backups().map(_ -> backrest.restoreCommand(settings)),
+                settings.cluster().sidecars().backups().map(_ -> backrest.restoreCommand(settings)),
                 inheritedParameters(),
                 SitePair.isIn(settings.cluster()) && poolerRenamesStatements());
     }
@@ -145,9 +145,9 @@ final class Installation {
     }
 
     /** The value of synchronous_standby_names in postgresql.conf. */
-    String waitsFor() throws IOException {
+    String standbyNames() throws IOException {
         var file = home.data().resolve("postgresql.conf");
-        return Files.exists(file) ? Configuration.waitsForIn(Files.readString(file)) : Configuration.NOBODY;
+        return Files.exists(file) ? Configuration.standbyNamesIn(Files.readString(file)) : Configuration.NO_STANDBYS;
     }
 
     /** Creates the directories, certificates and password file outside the data directory. */
@@ -157,9 +157,9 @@ final class Installation {
     }
 
     /** Writes the certificates that TLS clients are shown. */
-    void certify(ServerSettings settings) throws IOException {
+    void ensureCertificates(ServerSettings settings) throws IOException {
         installCertificate(settings);
-        certificate.make(settings);
+        certificate.createIfMissing(settings);
     }
 
     /** The issued certificate, and the roots that other members are verified with. */
@@ -179,29 +179,29 @@ final class Installation {
      * synchronous_standby_names. A standby of a primary in quorum mode gets a value that blocks all commits.
      */
     void configure(ServerSettings settings, StartAs role) throws IOException {
-        var waitsFor = role instanceof StartAs.Standby(var upstream, var _)
-                ? upstream.epoch().isPresent() ? Configuration.FOR_EVER : Configuration.NOBODY
-                : waitsFor();
-        configure(settings, role, waitsFor);
+        var standbyNames = role instanceof StartAs.Standby(var upstream, var _)
+                ? upstream.epoch().isPresent() ? Configuration.BLOCK_ALL_COMMITS : Configuration.NO_STANDBYS
+                : standbyNames();
+        configure(settings, role, standbyNames);
     }
 
     /** The same, with this synchronous_standby_names. */
-    void configure(ServerSettings settings, StartAs role, String waitsFor) throws IOException {
-        configure(settings, role, waitsFor, isDelayed());
+    void configure(ServerSettings settings, StartAs role, String standbyNames) throws IOException {
+        configure(settings, role, standbyNames, isDelayed());
     }
 
     /** Changes synchronous_standby_names. The settings are read under the lock, so that newer ones are never overwritten. */
-    synchronized void waitFor(String waitsFor, Supplier<ServerSettings> settings) throws IOException {
-        configure(settings.get(), configuredRole(), waitsFor);
+    synchronized void setStandbyNames(String standbyNames, Supplier<ServerSettings> settings) throws IOException {
+        configure(settings.get(), configuredRole(), standbyNames);
     }
 
     /** Changes synchronous_standby_names and keeps what an operator has edited. Fails while an editor is writing the file. */
-    synchronized void waitForInPause(String waitsFor, Waiting waiting) throws IOException {
+    synchronized void setStandbyNamesInPause(String standbyNames, Waiting waiting) throws IOException {
         var file = home.data().resolve("postgresql.conf");
         var text = readSettled(file, waiting);
-        checkpointer.configured(waitsFor);
-        setInPause = Optional.of(waitsFor);
-        files.update(file, hold.filledIn(Configuration.withWaitsFor(text, waitsFor)));
+        checkpointer.configured(standbyNames);
+        setInPause = Optional.of(standbyNames);
+        files.update(file, hold.filledIn(Configuration.withStandbyNames(text, standbyNames)));
     }
 
     /** Changes the standbys that logical consumers wait for. Returns whether the server has to reload. */
@@ -224,20 +224,20 @@ final class Installation {
                 && ConsumerHold.isIn(ServerFiles.text(home.data().resolve("postgresql.conf")));
     }
 
-    /** An editor may save a copy from before {@link #waitForInPause}. Returns whether the server has to read its configuration. */
-    synchronized boolean restoreWaitsFor(Waiting waiting) throws IOException {
+    /** An editor may save a copy from before {@link #setStandbyNamesInPause}. Returns whether the server has to read its configuration. */
+    synchronized boolean restoreStandbyNames(Waiting waiting) throws IOException {
         var wanted = setInPause;
-        if (wanted.isEmpty() || wanted.get().equals(waitsFor())) {
+        if (wanted.isEmpty() || wanted.get().equals(standbyNames())) {
             return false;
         }
-        waitForInPause(wanted.get(), waiting);
+        setStandbyNamesInPause(wanted.get(), waiting);
         return true;
     }
 
     /** An editor truncates the file before it writes, so the text has to be the same at two readings. */
     static String readSettled(Path file, Waiting waiting) throws IOException {
         var text = Files.readString(file);
-        waiting.until(waiting.deadline(EDITOR_WRITES), EDITOR_WRITES, () -> false);
+        waiting.until(waiting.deadline(EDITOR_SETTLE_TIME), EDITOR_SETTLE_TIME, () -> false);
         if (text.isEmpty() || !text.equals(Files.readString(file))) {
             throw new IOException(file + " is being written");
         }
@@ -251,27 +251,27 @@ final class Installation {
 
     /** Changes the settings, and keeps the role and synchronous_standby_names. */
     synchronized void reconfigure(ServerSettings settings) throws IOException {
-        configure(settings, configuredRole(), waitsFor());
+        configure(settings, configuredRole(), standbyNames());
     }
 
     /** Removes the delay until the standby next begins to stream. */
     void endDelay(ServerSettings settings) throws IOException {
-        configure(settings, configuredRole(), waitsFor(), false);
+        configure(settings, configuredRole(), standbyNames(), false);
     }
 
     /** Called when a standby streams: from now on it replays with its declared delay. */
     void beginDelay(ServerSettings settings) throws IOException {
         if (MemberSettings.delay(settings).isPresent() && isStandby() && !isDelayed()) {
-            configure(settings, configuredRole(), waitsFor(), true);
+            configure(settings, configuredRole(), standbyNames(), true);
         }
     }
 
-    private void configure(ServerSettings settings, StartAs role, String waitsFor, boolean delays) throws IOException {
-        certify(settings);
+    private void configure(ServerSettings settings, StartAs role, String standbyNames, boolean delays) throws IOException {
+        ensureCertificates(settings);
         new OwnerId(home, files).repeatInData(settings.instance().cluster());
-        var configuration = configuration(settings, waitsFor, delays);
+        var configuration = configuration(settings, standbyNames, delays);
         // libpq reads the file at every connection, so even a WAL receiver that is just starting cannot log in.
-        if (role instanceof StartAs.StandbyOfNobody) {
+        if (role instanceof StartAs.DetachedStandby) {
             login.emptyFile();
         } else {
             login.writeFile(settings);
@@ -284,39 +284,39 @@ final class Installation {
         }
         var rules = AccessRules.of(
                 settings, account.name(), role instanceof StartAs.Primary || role instanceof StartAs.PromotedAtStart);
-        checkpointer.configured(waitsFor);
+        checkpointer.configured(standbyNames);
         var major = DataLayout.majorVersion(home.data()).orElse(0);
         var rendered = ConsumerHold.addTo(
                 Configuration.respecting(alterations().overridden(), configuration.render(role)),
                 settings.cluster(),
                 major);
-        var text = hold.filledIn(rendered) + GivenUpFile.include(home) + DiskOverrides.include(home, role);
+        var text = hold.filledIn(rendered) + DiscardedWalFile.include(home) + DiskOverrides.include(home, role);
         if (delays) {
             // Only this file says that the delay has begun. No promotion waits for it.
             files.update(home.data().resolve("postgresql.conf"), text);
         } else {
-            files.configure(home.data().resolve("postgresql.conf"), text);
+            files.updateWithoutSync(home.data().resolve("postgresql.conf"), text);
         }
-        parameters.holds(List.copyOf(configuration.held(role).keySet()));
+        parameters.setHeld(List.copyOf(configuration.held(role).keySet()));
         LdapPasswordFile.write(home.data(), files, settings);
-        files.configure(access(), hostBased(rules.inForce(AcceptedRules.of(home)), settings));
-        files.configure(
+        files.updateWithoutSync(access(), hbaText(rules.inForce(AcceptedRules.of(home)), settings));
+        files.updateWithoutSync(
                 home.data().resolve("pg_ident.conf"),
-                rules.identities(OsAccount.ofThisProcess().name())
+                rules.identText(OsAccount.ofThisProcess().name())
                         + InheritedConfiguration.of(home)
-                                .map(InheritedConfiguration::identities)
+                                .map(InheritedConfiguration::identText)
                                 .orElse(""));
         // The adopted settings of a cluster that was released before may still name the key file.
         if (configuration.inherited().isEmpty()) {
             configuration.tls().deleteUnusedKey();
         }
-        altered.clean(configuration.least(role));
-        signal("standby.signal", role instanceof StartAs.Standby || role instanceof StartAs.StandbyOfNobody);
+        altered.clean(configuration.minimums(role));
+        signal("standby.signal", role instanceof StartAs.Standby || role instanceof StartAs.DetachedStandby);
         signal("recovery.signal", role instanceof StartAs.PromotedAtStart);
     }
 
     /** Undoes ALTER SYSTEM of parameters that Matriarch manages. Returns whether a running server has to reload. */
-    boolean takeBackAlterations() throws IOException {
+    boolean undoAlterSystem() throws IOException {
         return altered.cleanWhileRunning();
     }
 
@@ -336,18 +336,18 @@ final class Installation {
     }
 
     private void configureBackups(ServerSettings settings, Path sockets) throws IOException {
-        var backups = settings.cluster().around().backups();
+        var backups = settings.cluster().sidecars().backups();
         if (backups.isPresent()) {
             backrest.write(files, settings, backups.get(), sockets);
         }
     }
 
-    private String hostBased(AccessRules rules, ServerSettings settings) throws IOException {
-        var pools = settings.cluster().around().pooler().isPresent();
+    private String hbaText(AccessRules rules, ServerSettings settings) throws IOException {
+        var pools = settings.cluster().sidecars().pooler().isPresent();
         return InheritedConfiguration.of(home)
                 .map(inherited ->
-                        LdapPasswordFile.withFullPath(rules.hostBased(inherited.hostBased(), pools), home.data()))
-                .orElseGet(rules::hostBased);
+                        LdapPasswordFile.withFullPath(rules.hbaText(inherited.hbaText(), pools), home.data()))
+                .orElseGet(rules::hbaText);
     }
 
     private Path access() {
@@ -356,7 +356,7 @@ final class Installation {
 
     /** Writes pg_hba.conf for the server's present role, and returns whether it has changed. */
     synchronized boolean refreshAccess(ServerSettings settings) throws IOException {
-        var wanted = hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings);
+        var wanted = hbaText(AccessRules.of(settings, account.name(), !isStandby()), settings);
         var hasNewPassword = LdapPasswordFile.write(home.data(), files, settings);
         var changes = !Files.readString(access()).equals(wanted);
         if (changes) {
@@ -366,31 +366,31 @@ final class Installation {
     }
 
     /** Records what PostgreSQL has said about the declared rules, and takes rejected ones out of the file. */
-    synchronized void judgeAccess(ServerSettings settings, boolean isAccepted) throws IOException {
+    synchronized void recordAccessCheck(ServerSettings settings, boolean isAccepted) throws IOException {
         var rules = AccessRules.of(settings, account.name(), !isStandby());
         AcceptedRules.of(home).after(rules.declared(), isAccepted).store(home, files);
         if (!isAccepted) {
-            files.write(access(), hostBased(rules.inForce(AcceptedRules.of(home)), settings));
+            files.write(access(), hbaText(rules.inForce(AcceptedRules.of(home)), settings));
         }
     }
 
     /** Whether pg_hba.conf has the declared rules, so that checking the file checks those. */
     synchronized boolean hasDeclaredAccess(ServerSettings settings) throws IOException {
         return Files.readString(access())
-                .equals(hostBased(AccessRules.of(settings, account.name(), !isStandby()), settings));
+                .equals(hbaText(AccessRules.of(settings, account.name(), !isStandby()), settings));
     }
 
     /** For rules that were accepted once and are no longer, as after the loss of a file that they include. */
     synchronized void closeAccess(ServerSettings settings) throws IOException {
         new AcceptedRules(Optional.empty(), AcceptedRules.of(home).rejected()).store(home, files);
-        judgeAccess(settings, false);
+        recordAccessCheck(settings, false);
     }
 
     /**
      * Deletes the socket lock of a dead postmaster. If its process ID were reused, the lock would prevent the next
      * start.
      */
-    void forgetSocketLock(ServerSettings settings) throws IOException {
+    void deleteSocketLock(ServerSettings settings) throws IOException {
         Files.deleteIfExists(configuration(settings)
                 .sockets()
                 .resolve(".s.PGSQL." + settings.cluster().port() + ".lock"));
@@ -404,7 +404,7 @@ final class Installation {
         if (!isStandby()) {
             return new StartAs.Primary();
         }
-        return upstream.isPresent() ? new StartAs.Standby(upstream.get()) : new StartAs.StandbyOfNobody();
+        return upstream.isPresent() ? new StartAs.Standby(upstream.get()) : new StartAs.DetachedStandby();
     }
 
     boolean isStandby() {

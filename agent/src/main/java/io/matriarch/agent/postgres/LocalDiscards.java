@@ -6,13 +6,13 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.discard.DiscardRule;
-import io.matriarch.agent.postgres.internal.discard.GivenUpFile;
-import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
-import io.matriarch.agent.postgres.internal.rejoin.Comparison;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalFile;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
+import io.matriarch.agent.postgres.internal.rejoin.TimelineComparison;
 import io.matriarch.agent.postgres.internal.server.ControlFile;
 import io.matriarch.agent.postgres.internal.server.Sql;
-import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
-import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.UpstreamSession;
+import io.matriarch.agent.postgres.internal.wal.LocalWal;
 import io.matriarch.agent.postgres.internal.wal.WalCommits;
 import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import io.matriarch.agent.postgres.internal.wal.WalPages;
@@ -21,7 +21,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.WalPosition;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
@@ -34,38 +34,38 @@ import org.slf4j.LoggerFactory;
  * publishes which WAL was discarded.
  */
 record LocalDiscards(
-        Home home, OwnWal wal, Comparison comparison, Rejoining rejoining, GivenUpFile published, Waiting waiting) {
+        Home home, LocalWal wal, TimelineComparison comparison, Rewinder rejoining, DiscardedWalFile published, Waiting waiting) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDiscards.class);
     private static final Duration SCAN = Duration.ofMinutes(1);
 
     WalStorage.Discard assess(Upstream upstream, DiscardRule.Grounds grounds) {
-        try (var source = comparison.historyOf(upstream)) {
-            var answer = source.past();
-            if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs))) {
+        try (var source = comparison.sessionWith(upstream)) {
+            var answer = source.walHistory();
+            if (!(answer instanceof Sql.Answer.Value<TimelineCompatibility.WalHistory>(var theirs))) {
                 return new WalStorage.Discard.Unknown(upstream.instance() + ": " + answer.problem());
             }
             return assess(source, theirs, grounds);
         }
     }
 
-    private WalStorage.Discard assess(LeaderHistory source, Fitness.Past theirs, DiscardRule.Grounds grounds) {
+    private WalStorage.Discard assess(UpstreamSession source, TimelineCompatibility.WalHistory theirs, DiscardRule.Grounds grounds) {
         try {
             var survey = wal.survey();
             var control = survey.control();
-            var ours = new Fitness.Past(control.system(), wal.history(), survey.end(), survey.wasStandby());
-            var fit = comparison.unlessForked(Fitness.of(ours, theirs), ours, theirs, source);
+            var ours = new TimelineCompatibility.WalHistory(control.system(), wal.history(), survey.end(), survey.wasStandby());
+            var fit = comparison.unlessForked(TimelineCompatibility.of(ours, theirs), ours, theirs, source);
             var facts = new WalFacts(this, source, ours, theirs, Optional.of(control));
-            return despite(survey.damage(), new DiscardRule(ours, theirs, grounds, facts).assess(fit));
+            return withDamage(survey.damage(), new DiscardRule(ours, theirs, grounds, facts).assess(fit));
         } catch (IOException e) {
             var discard = wal.lastNoted(theirs.system())
                     .map(end -> discardedUpTo(end, source, theirs, grounds))
                     .orElseGet(() -> new WalStorage.Discard.Known(Optional.empty(), Optional.empty()));
-            return despite(Optional.of("cannot read pg_wal: " + e), discard);
+            return withDamage(Optional.of("cannot read pg_wal: " + e), discard);
         }
     }
 
-    private static WalStorage.Discard despite(Optional<String> damage, WalStorage.Discard discard) {
+    private static WalStorage.Discard withDamage(Optional<String> damage, WalStorage.Discard discard) {
         return discard instanceof WalStorage.Discard.Known known
                 ? new WalStorage.Discard.Known(known.wal(), damage)
                 : discard;
@@ -75,18 +75,18 @@ record LocalDiscards(
      * Uses only the recorded position, and assumes that the server reached it along the upstream's timeline history.
      */
     private WalStorage.Discard discardedUpTo(
-            WalPosition end, LeaderHistory source, Fitness.Past theirs, DiscardRule.Grounds grounds) {
+            WalPosition end, UpstreamSession source, TimelineCompatibility.WalHistory theirs, DiscardRule.Grounds grounds) {
         var earlier = theirs.history().ancestors().stream()
                 .filter(ancestor -> ancestor.timeline().compareTo(end.timeline()) < 0)
                 .toList();
-        var ours = new Fitness.Past(theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
+        var ours = new TimelineCompatibility.WalHistory(theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
         var facts = new WalFacts(this, source, ours, theirs, Optional.empty());
-        return new DiscardRule(ours, theirs, grounds, facts).assess(Fitness.of(ours, theirs));
+        return new DiscardRule(ours, theirs, grounds, facts).assess(TimelineCompatibility.of(ours, theirs));
     }
 
     Outcome quarantine(DiscardedWal discarded) {
         try {
-            return rejoining.keepTail(
+            return rejoining.quarantineTail(
                     discarded.from(),
                     lastTimeline(discarded),
                     discarded.commits().isPresent());
@@ -104,9 +104,9 @@ record LocalDiscards(
         }
     }
 
-    Outcome publish(Timeline timeline, GivenUp givenUp) {
+    Outcome publish(Timeline timeline, DiscardableWal givenUp) {
         try {
-            published.write(GivenUpParameter.value(timeline, givenUp));
+            published.write(DiscardedWalParameter.value(timeline, givenUp));
             return new Outcome.Done();
         } catch (IOException e) {
             return new Outcome.Failed(e.toString());
@@ -114,8 +114,8 @@ record LocalDiscards(
     }
 
     Outcome relay(Timeline timeline, Upstream upstream) {
-        try (var source = comparison.historyOf(upstream)) {
-            return source.past()
+        try (var source = comparison.sessionWith(upstream)) {
+            return source.walHistory()
                     .toOptional()
                     .filter(theirs -> theirs.history().current().equals(timeline))
                     .flatMap(theirs -> publishedBy(source, theirs))
@@ -125,18 +125,18 @@ record LocalDiscards(
         }
     }
 
-    private static Optional<GivenUp> publishedBy(LeaderHistory source, Fitness.Past theirs) {
-        return source.setting(GivenUpParameter.NAME)
+    private static Optional<DiscardableWal> publishedBy(UpstreamSession source, TimelineCompatibility.WalHistory theirs) {
+        return source.setting(DiscardedWalParameter.NAME)
                 .toOptional()
-                .flatMap(value -> GivenUpParameter.read(value, theirs));
+                .flatMap(value -> DiscardedWalParameter.read(value, theirs));
     }
 
     /** @param control absent where pg_wal cannot be read */
     private record WalFacts(
             LocalDiscards local,
-            LeaderHistory source,
-            Fitness.Past ours,
-            Fitness.Past theirs,
+            UpstreamSession source,
+            TimelineCompatibility.WalHistory ours,
+            TimelineCompatibility.WalHistory theirs,
             Optional<ControlFile> control)
             implements DiscardRule.Facts {
 
@@ -158,7 +158,7 @@ record LocalDiscards(
         public boolean isOfAnotherPromotion() {
             var start = recordEnd(ours.history().begin())
                     .filter(_ -> ours.history().equals(theirs.history()))
-                    .map(first -> new Fitness.Past(ours.system(), ours.history(), first));
+                    .map(first -> new TimelineCompatibility.WalHistory(ours.system(), ours.history(), first));
             try {
                 return start.isPresent()
                         && local.comparison.unlessForked(new Fit.CanStream(), start.get(), theirs, source)
@@ -193,7 +193,7 @@ record LocalDiscards(
         }
 
         @Override
-        public Optional<GivenUp> published() {
+        public Optional<DiscardableWal> published() {
             return publishedBy(source, theirs);
         }
     }

@@ -3,11 +3,11 @@ package io.matriarch.agent.postgres;
 import io.matriarch.agent.deadman.internal.StoppedProcesses;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
-import io.matriarch.agent.postgres.internal.discard.GivenUpFile;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalFile;
 import io.matriarch.agent.postgres.internal.disk.DiskGuard;
 import io.matriarch.agent.postgres.internal.disk.LogCollector;
 import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
-import io.matriarch.agent.postgres.internal.rejoin.Comparison;
+import io.matriarch.agent.postgres.internal.rejoin.TimelineComparison;
 import io.matriarch.agent.postgres.internal.rejoin.WalArchive;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
@@ -23,7 +23,7 @@ import io.matriarch.agent.postgres.internal.slot.SlotWatch;
 import io.matriarch.agent.postgres.internal.upgrade.LocalUpgrade;
 import io.matriarch.agent.postgres.internal.upgrade.UpgradeDirectories;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
-import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.LocalWal;
 import io.matriarch.agent.postgres.internal.wal.WalMark;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
@@ -55,24 +55,24 @@ public final class LocalPostgres implements PostgresServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalPostgres.class);
 
-    private static final Duration CHECKPOINT = Duration.ofMinutes(10);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final ManagedServer server;
     private final Home home;
     private final Waiting waiting;
     private final Installation installation;
     private final Postmaster postmaster;
-    private final Declarations declarations;
+    private final DeclaredState declarations;
     private final ServerObserver observer;
     private final ServerStart start;
     private final DependencyWatch watch;
     private final Provisioning provisioning;
-    private final OwnWal wal;
+    private final LocalWal wal;
     private final HistoryFiles histories;
-    private final Comparison comparison;
-    private final Rejoining rejoining;
-    private final Canaries canaries;
+    private final TimelineComparison comparison;
+    private final Rewinder rewinder;
+    private final HeartbeatWriter heartbeats;
     private final UserSlots slots;
     private final SlotWatch slotWatch;
     private final DiskGuard disks;
@@ -104,7 +104,7 @@ public final class LocalPostgres implements PostgresServer {
         server = new ManagedServer(home, settings, account, waiting);
         installation = server.installation;
         postmaster = server.postmaster;
-        declarations = new Declarations(server, extensions, clock);
+        declarations = new DeclaredState(server, extensions, clock);
         watch = new DependencyWatch(server, declarations);
 
         var files = server.files;
@@ -112,11 +112,11 @@ public final class LocalPostgres implements PostgresServer {
         var pending = new PendingParameters();
         slots = new UserSlots(home, files, installation::configuredRole, ticker);
         slotWatch = new SlotWatch(home, files, new WatchedServer(server, slots), server.newConnection(), ticker);
-        wal = new OwnWal(
+        wal = new LocalWal(
                 home.data(), new WalMark(home.directory().resolve("wal-position")), inspection, postmaster, waiting);
         histories = new HistoryFiles(home.data(), files);
         disks = new DiskGuard(home, files, postmaster, () -> server.settings, () -> server.handsOff, waiting, clock);
-        comparison = new Comparison(
+        comparison = new TimelineComparison(
                 home,
                 () -> server.settings,
                 installation.login(),
@@ -124,23 +124,23 @@ public final class LocalPostgres implements PostgresServer {
                 wal,
                 () -> postmaster
                         .running()
-                        .flatMap(process -> server.working
-                                .ask(ManagedServer.ANSWER, new Look(pending)::at)
+                        .flatMap(process -> server.session
+                                .ask(ManagedServer.QUERY_TIMEOUT, new StatusQuery(pending)::run)
                                 .toOptional()),
                 new RecoveryProgress(postmaster, server.processes, waiting),
                 new WalArchive(server.commands, new BackrestFiles(home)),
                 histories,
                 ticker);
         provisioning = new Provisioning(home, account, installation, inspection, comparison, clock);
-        rejoining =
-                new Rejoining(home, files, installation, inspection, wal, comparison, server.rewind, waiting, clock);
+        rewinder =
+                new Rewinder(home, files, installation, inspection, wal, comparison, server.rewind, waiting, clock);
         upgrade = new LocalUpgrade(home, account, waiting, () -> {
             server.parameters.forgetVersion();
             wasReplaced();
         });
-        observer = new ServerObserver(server, declarations, wal, rejoining, slots, disks, pending);
+        observer = new ServerObserver(server, declarations, wal, rewinder, slots, disks, pending);
         start = new ServerStart(server, declarations, observer, wal, histories, comparison, slots);
-        var replay = new ReplayWait(server.working, installation, postmaster, server.processes, waiting);
+        var replay = new ReplayWait(server.session, installation, postmaster, server.processes, waiting);
         storage = new LocalWalStorage(
                 home,
                 files,
@@ -150,23 +150,23 @@ public final class LocalPostgres implements PostgresServer {
                 observer.log(),
                 new RecoveryProgress(postmaster, server.processes, waiting),
                 target -> replay.until(target, server.settings),
-                new LocalDiscards(home, wal, comparison, rejoining, new GivenUpFile(home, files, postmaster), waiting),
+                new LocalDiscards(home, wal, comparison, rewinder, new DiscardedWalFile(home, files, postmaster), waiting),
                 waiting);
         Thread.startVirtualThread(() -> {
             Signal.prepare();
-            wal.rehearse();
+            wal.warmUp();
         });
-        canaries = new Canaries(server::newConnection, ticker);
+        heartbeats = new HeartbeatWriter(server::newConnection, ticker);
     }
 
     /** For a new agent, before any other work: the last one may have died right after pg_rewind. */
     public void finishRewind() {
-        rejoining.finishRewind();
+        rewinder.finishRewind();
     }
 
     /** Creates the server's certificate unless it exists. PgBouncer needs it before the server starts. */
-    public void certify() throws IOException {
-        installation.certify(server.settings);
+    public void ensureCertificates() throws IOException {
+        installation.ensureCertificates(server.settings);
     }
 
     /** From now on repairs what Matriarch relies on, and reports by subject what it cannot repair. */
@@ -214,12 +214,12 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public DataDirectory inspect() {
-        return server.inspection.look();
+        return server.inspection.inspect();
     }
 
     @Override
     public Outcome initialize(Consumer<Progress> progress) {
-        var outcome = server.during(
+        var outcome = server.whileStopped(
                 ServerState.INITIALIZING, programs -> provisioning.initialize(server.settings, programs, progress));
         if (outcome instanceof Outcome.Done) {
             declarations.catalog().built(server.settings);
@@ -229,7 +229,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome cloneFrom(Upstream source, Upstream leader, Consumer<Progress> progress) {
-        return server.during(ServerState.CLONING, programs -> {
+        return server.whileStopped(ServerState.CLONING, programs -> {
             disks.requireSpaceForClone();
             var outcome = provisioning.cloneFrom(source, leader, server.settings, programs, progress);
             if (outcome instanceof Outcome.Done) {
@@ -269,12 +269,12 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome rewindTo(Upstream leader) {
         slots.forget();
-        return server.during(ServerState.REWINDING, programs -> rejoining.follow(leader, server.settings, programs));
+        return server.whileStopped(ServerState.REWINDING, programs -> rewinder.follow(leader, server.settings, programs));
     }
 
     @Override
-    public Fit fitFor(Upstream leader) {
-        var fit = comparison.with(leader);
+    public Fit compareWith(Upstream leader) {
+        var fit = comparison.compare(leader);
         try {
             if (installation.configuredRole() instanceof StartAs.Standby(var configured, var _)
                     && configured.isAt(leader)) {
@@ -294,13 +294,13 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome startStandby(Upstream leader) {
-        installation.login().gate(server.settings, ReceiverGate::told);
+        installation.login().gate(server.settings, ReceiverGate::permit);
         return start.as(new StartAs.Standby(leader));
     }
 
     @Override
-    public Outcome startAlone() {
-        return start.as(new StartAs.StandbyOfNobody());
+    public Outcome startDetached() {
+        return start.as(new StartAs.DetachedStandby());
     }
 
     @Override
@@ -313,9 +313,9 @@ public final class LocalPostgres implements PostgresServer {
             observer.log().skipToEnd();
             installation.configure(server.settings, new StartAs.Standby(leader, true));
             postmaster.signal(Signal.HUP);
-            installation.login().gate(server.settings, ReceiverGate::told);
+            installation.login().gate(server.settings, ReceiverGate::permit);
             if (leader.catchUp() == CatchUp.UNBLOCK_REPLAY) {
-                new ReplayBlockers(server.working, waiting)
+                new ReplayBlockers(server.session, waiting)
                         .clear("commits on " + leader.instance() + " wait for this standby");
             }
             return new Outcome.Done();
@@ -330,36 +330,36 @@ public final class LocalPostgres implements PostgresServer {
             if (!installation.isStandby()) {
                 return new Outcome.Failed("PostgreSQL is not a standby");
             }
-            installation.configure(server.settings, new StartAs.StandbyOfNobody());
+            installation.configure(server.settings, new StartAs.DetachedStandby());
         } catch (IOException e) {
             return new Outcome.Failed("cannot write the PostgreSQL configuration: " + e.getMessage());
         }
         postmaster.signal(Signal.HUP);
         return waiting.until(
-                        waiting.deadline(ManagedServer.ANSWER),
-                        BETWEEN_LOOKS,
-                        () -> postmaster.running().stream().allMatch(server.processes::haveNoReceiver))
+                        waiting.deadline(ManagedServer.QUERY_TIMEOUT),
+                        POLL_INTERVAL,
+                        () -> postmaster.running().stream().allMatch(server.processes::stopReceivers))
                 ? new Outcome.Done()
                 : new Outcome.TimedOut("the WAL receiver did not exit");
     }
 
     @Override
-    public Counted count(Epoch epoch, StandbySet standbys, boolean first) {
-        return new Counting(installation, postmaster, waiting, server::newConnection)
-                .by(Configuration.waitingFor(epoch, standbys), first, server.handsOff, () -> server.settings);
+    public Counted setSynchronousStandbys(Epoch epoch, StandbySet standbys, boolean first) {
+        return new SyncStandbyConfig(installation, postmaster, waiting, server::newConnection)
+                .apply(Configuration.standbyNamesFor(epoch, standbys), first, server.handsOff, () -> server.settings);
     }
 
     @Override
-    public Outcome promote(Duration patience) {
+    public Outcome promote(Duration timeout) {
         declarations.beforePromotion();
         slotWatch.beforePromotion();
-        return new Promoting(
-                        home.data(), server.files, installation, postmaster, server.processes, server.working, waiting)
-                .within(patience);
+        return new StandbyPromotion(
+                        home.data(), server.files, installation, postmaster, server.processes, server.session, waiting)
+                .promote(timeout);
     }
 
     @Override
-    public Outcome promote(Duration patience, Timeline least) {
+    public Outcome promote(Duration timeout, Timeline least) {
         try {
             if (installation.isStandby()) {
                 histories.skipTo(least, wal.history());
@@ -367,21 +367,21 @@ public final class LocalPostgres implements PostgresServer {
         } catch (IOException e) {
             return new Outcome.Failed("cannot write timeline history files: " + e.getMessage());
         }
-        return promote(patience);
+        return promote(timeout);
     }
 
     @Override
-    public Outcome stop(Duration patience, Optional<InstanceId> successor) {
+    public Outcome stop(Duration timeout, Optional<InstanceId> successor) {
         observer.expectExit();
         postmaster.adopt();
         server.activity = ServerState.STOPPING;
-        var deadline = waiting.deadline(patience);
+        var deadline = waiting.deadline(timeout);
         try {
             var end = successor.flatMap(
-                    next -> new GivingWay(postmaster, server.processes, server.working, waiting).to(next));
-            server.working.forget();
+                    next -> new SwitchoverDemotion(postmaster, server.processes, server.session, waiting).handOverTo(next));
+            server.session.abortConnection();
             if (end.isPresent()) {
-                wal.saw(end.get());
+                wal.observed(end.get());
                 // The postmaster is stopped (SIGSTOP), so it forks no new process.
                 postmaster
                         .running()
@@ -422,17 +422,17 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome checkpoint(boolean endsFile) {
-        var archives = server.settings.cluster().around().backups().isPresent();
+        var archives = server.settings.cluster().sidecars().backups().isPresent();
         try (var sql = server.newConnection()) {
             return switch (sql.ask(
-                    CHECKPOINT,
+                    CHECKPOINT_TIMEOUT,
                     connection -> (!endsFile
                                     || !archives
                                     || ManagedServer.execute(connection, "SELECT pg_catalog.pg_switch_wal()"))
                             && ManagedServer.execute(connection, "CHECKPOINT"))) {
                 case Sql.Answer.Value<Boolean> done -> new Outcome.Done();
                 case Sql.Answer.TimedOut<Boolean>() ->
-                    new Outcome.TimedOut("the checkpoint took more than " + Durations.text(CHECKPOINT));
+                    new Outcome.TimedOut("the checkpoint took more than " + Durations.text(CHECKPOINT_TIMEOUT));
                 case Sql.Answer.Rejected<Boolean> rejected -> new Outcome.Failed(rejected.problem());
                 case Sql.Answer.Unreachable<Boolean> unreachable -> new Outcome.Failed(unreachable.problem());
             };
@@ -441,25 +441,25 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome commit() {
-        return canaries.commit();
+        return heartbeats.commit();
     }
 
     @Override
     public Outcome commit(Epoch epoch, StandbySet standbys) {
-        return canaries.commit(Configuration.waitingFor(epoch, standbys));
+        return heartbeats.commit(Configuration.standbyNamesFor(epoch, standbys));
     }
 
     @Override
-    public PostgresReport observe(Duration patience) {
-        var report = observer.observe(patience);
-        slotWatch.saw(observer.slotNames());
+    public PostgresReport observe(Duration timeout) {
+        var report = observer.observe(timeout);
+        slotWatch.observed(observer.slotNames());
         return report;
     }
 
     @Override
     public void handsOff(boolean on) {
         if (server.handsOff && !on) {
-            wal.grows();
+            wal.mayHaveGrown();
         }
         if (server.handsOff != on) {
             installation.forgetPause();
@@ -476,7 +476,7 @@ public final class LocalPostgres implements PostgresServer {
     public boolean isAsync() {
         try {
             // Only quorum mode has an epoch in the standbys' names.
-            return !installation.waitsFor().contains("@");
+            return !installation.standbyNames().contains("@");
         } catch (IOException unreadable) {
             return false;
         }
@@ -513,8 +513,8 @@ public final class LocalPostgres implements PostgresServer {
     }
 
     @Override
-    public DriftReport drift(Duration patience, List<CatalogObject> drops) {
-        return declarations.drift(patience, drops);
+    public DriftReport drift(Duration timeout, List<CatalogObject> drops) {
+        return declarations.drift(timeout, drops);
     }
 
     @Override
@@ -524,7 +524,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome takeRestored(OperationId restore) {
-        return server.during(null, programs -> {
+        return server.whileStopped(null, programs -> {
             var there = inspect();
             if (there instanceof DataDirectory.Present present
                     && present.restoredBy().filter(restore::equals).isPresent()) {
@@ -533,7 +533,7 @@ public final class LocalPostgres implements PostgresServer {
             var outcome = provisioning.takeRestored(restore, there);
             if (outcome instanceof Outcome.Done) {
                 wasReplaced();
-                installation.configure(server.settings, new StartAs.Primary(), Configuration.NOBODY);
+                installation.configure(server.settings, new StartAs.Primary(), Configuration.NO_STANDBYS);
             }
             return outcome;
         });
@@ -541,7 +541,7 @@ public final class LocalPostgres implements PostgresServer {
 
     @Override
     public Outcome deleteData() {
-        return server.during(null, programs -> {
+        return server.whileStopped(null, programs -> {
             provisioning.deleteAll();
             server.mounts.forget();
             server.files.deleteTree(installation.configuration(server.settings).sockets());
@@ -554,9 +554,9 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public void close() {
         watch.close();
-        server.working.close();
+        server.session.close();
         observer.close();
-        canaries.close();
+        heartbeats.close();
         slots.close();
         slotWatch.close();
         disks.close();

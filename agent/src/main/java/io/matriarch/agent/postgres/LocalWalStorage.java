@@ -5,14 +5,14 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.discard.DiscardRule;
-import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
-import io.matriarch.agent.postgres.internal.rejoin.Comparison;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
+import io.matriarch.agent.postgres.internal.rejoin.TimelineComparison;
 import io.matriarch.agent.postgres.internal.rejoin.MemberPoll;
 import io.matriarch.agent.postgres.internal.server.ControlFile;
 import io.matriarch.agent.postgres.internal.server.RecoveryProgress;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
-import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.LocalWal;
 import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import io.matriarch.agent.postgres.internal.wal.WalPatch;
 import io.matriarch.agent.postgres.internal.wal.WalRecords;
@@ -20,7 +20,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.WalDamage;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +35,8 @@ record LocalWalStorage(
         Home home,
         ServerFiles files,
         DataInspection inspection,
-        OwnWal wal,
-        Comparison comparison,
+        LocalWal wal,
+        TimelineComparison comparison,
         ServerLog log,
         RecoveryProgress recovery,
         Function<Lsn, WalStorage.Replay> replay,
@@ -46,10 +46,10 @@ record LocalWalStorage(
     private static final Logger LOG = LoggerFactory.getLogger(LocalWalStorage.class);
 
     /** Clients wait this long for a primary's restart while a member's host is down. */
-    private static final Duration BEFORE_START = Duration.ofSeconds(1);
+    private static final Duration VERIFY_POLL_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration FOR_REPAIR = Duration.ofSeconds(3);
-    private static final Duration DOWNLOAD = Duration.ofSeconds(10);
+    private static final Duration REPAIR_POLL_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration DOWNLOAD_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
     public WalStorage.Replay awaitReplay(Lsn target) {
@@ -120,8 +120,8 @@ record LocalWalStorage(
         if (run.covers(target)) {
             return new WalStorage.Check.EndsInRecord(run.end());
         }
-        var ours = new Fitness.Past(control.system(), wal.history(), target);
-        var poll = new MemberPoll(members, comparison, waiting.deadline(FOR_REPAIR));
+        var ours = new TimelineCompatibility.WalHistory(control.system(), wal.history(), target);
+        var poll = new MemberPoll(members, comparison, waiting.deadline(REPAIR_POLL_TIMEOUT));
         for (var answer = poll.next(); answer.isPresent(); answer = poll.next()) {
             copy(answer.get(), ours, control, run.end());
             var next = firstRecord(control, run.end());
@@ -135,20 +135,20 @@ record LocalWalStorage(
         return unrepaired.apply(run.end());
     }
 
-    private void copy(MemberPoll.Answer other, Fitness.Past ours, ControlFile control, Lsn from) throws IOException {
-        var limit = Fitness.commonEnd(ours, other.past());
+    private void copy(MemberPoll.Answer other, TimelineCompatibility.WalHistory ours, ControlFile control, Lsn from) throws IOException {
+        var limit = TimelineCompatibility.commonEnd(ours, other.past());
         if (from.isAtLeast(limit)) {
             return;
         }
-        try (var source = comparison.historyOf(other.member())) {
+        try (var source = comparison.sessionWith(other.member())) {
             new WalPatch(home, files, control, ours.history())
-                    .copy(source, other.past().history(), from, limit, waiting.deadline(DOWNLOAD))
+                    .copy(source, other.past().history(), from, limit, waiting.deadline(DOWNLOAD_TIMEOUT))
                     .ifPresent(end -> LOG.warn(
                             "replaced unreadable WAL from {} to {} by the copy on {}{}",
                             from,
                             end,
                             other.member().instance(),
-                            quotation()));
+                            logErrorSuffix()));
         }
     }
 
@@ -157,10 +157,10 @@ record LocalWalStorage(
     }
 
     private WalStorage.Check damaged(Optional<Lsn> readable, String cause) {
-        return new WalStorage.Check.Damaged(new WalDamage(readable, cause + quotation()));
+        return new WalStorage.Check.Damaged(new WalDamage(readable, cause + logErrorSuffix()));
     }
 
-    private String quotation() {
+    private String logErrorSuffix() {
         return log.lastWalError().map("; PostgreSQL: %s"::formatted).orElse("");
     }
 
@@ -169,7 +169,7 @@ record LocalWalStorage(
 
         try {
             var survey = wal.survey();
-            var ours = new Fitness.Past(survey.control().system(), wal.history(), survey.end());
+            var ours = new TimelineCompatibility.WalHistory(survey.control().system(), wal.history(), survey.end());
             if (survey.damage().isPresent()) {
                 return new WalStorage.Check.Damaged(
                         new WalDamage(survey.readable(), survey.damage().orElseThrow()));
@@ -178,7 +178,7 @@ record LocalWalStorage(
             var poll = new MemberPoll(
                     members,
                     comparison,
-                    waiting.deadline(BEFORE_START),
+                    waiting.deadline(VERIFY_POLL_TIMEOUT),
                     theirs ->
                             theirs.history().current().compareTo(ours.history().current()) > 0);
             for (var answer = poll.next(); answer.isPresent(); answer = poll.next()) {
@@ -192,7 +192,7 @@ record LocalWalStorage(
                             .formatted(survey.run().end(), answer.get().member().instance(), theirs.end());
                     return new WalStorage.Check.Damaged(new WalDamage(survey.readable(), cause));
                 }
-                GivenUpParameter.successorOf(ours, answer.get().published(), theirs)
+                DiscardedWalParameter.successorOf(ours, answer.get().published(), theirs)
                         .ifPresent(successors::add);
             }
             return WalStorage.Check.undamaged(successors);
@@ -212,7 +212,7 @@ record LocalWalStorage(
     }
 
     @Override
-    public Outcome publish(Timeline timeline, GivenUp givenUp) {
+    public Outcome publish(Timeline timeline, DiscardableWal givenUp) {
         return discards.publish(timeline, givenUp);
     }
 

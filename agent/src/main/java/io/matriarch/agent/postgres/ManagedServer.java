@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ManagedServer {
 
     /** The timeout of a short statement or signal. */
-    static final Duration ANSWER = Duration.ofSeconds(3);
+    static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
     final Home home;
     final Waiting waiting;
@@ -45,7 +45,7 @@ final class ManagedServer {
     final Postmaster postmaster;
 
     /** The superuser's session for everything but health checks and heartbeat writes. */
-    final Sql working;
+    final Sql session;
 
     volatile ServerSettings settings;
     volatile boolean handsOff;
@@ -59,12 +59,12 @@ final class ManagedServer {
         this.waiting = waiting;
         files = new ServerFiles(account);
         commands = new ProgramRunner(account, home.directory());
-        working = new Sql(() -> superuser().forCatalogWork(), waiting.ticker());
+        session = new Sql(() -> superuser().forCatalogWork(), waiting.ticker());
         mounts = new Mounts(home, files);
         rewind = new Rewind(commands, files, home.data());
         inspection = new DataInspection(home.data(), commands, rewind, this::programs);
         var check = new ParameterCheck(home.directory(), files, commands);
-        parameters = new DeclaredParameters(home, files, check, new Libraries(working), this::programs);
+        parameters = new DeclaredParameters(home, files, check, new Libraries(session), this::programs);
         installation = new Installation(home, account, files, commands, parameters);
         processes = new ServerProcesses(home.data(), waiting);
         postmaster = new Postmaster(
@@ -77,7 +77,7 @@ final class ManagedServer {
     }
 
     /** Runs work that requires that no process of the server is left. */
-    Outcome during(@Nullable ServerState state, Work work) {
+    Outcome whileStopped(@Nullable ServerState state, Work work) {
         var left = processes.all();
         if (!left.isEmpty()) {
             return new Outcome.Failed("processes are still running in the data directory: " + left);
@@ -126,7 +126,7 @@ final class ManagedServer {
         return new Sql(this::superuser, waiting.ticker());
     }
 
-    Sql insideOf(DatabaseName database) {
+    Sql connectTo(DatabaseName database) {
         return new Sql(() -> Sql.Target.inside(home, settings, database.value()).forCatalogWork(), waiting.ticker());
     }
 

@@ -14,7 +14,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /**
  * One PostgreSQL server and its data directory. Calls block and are made from virtual threads. {@link #kill}, {@link
- * #observe} and {@link #drift} may run beside any other call. So may {@link #fitFor}, {@link #checkpoint} and {@link
+ * #observe} and {@link #drift} may run beside any other call. So may {@link #compareWith}, {@link #checkpoint} and {@link
  * #discardReplaced}, one of them at a time: a promotion must not wait for an unreachable primary or a slow deletion.
  * All other calls are made one at a time.
  */
@@ -59,7 +59,7 @@ public interface PostgresServer extends AutoCloseable {
      * Compares the timeline history of this stopped or running server with that of {@code leader}, to tell whether it
      * can stream.
      */
-    Fit fitFor(Upstream leader);
+    Fit compareWith(Upstream leader);
 
     /** Starts as primary. Returns once the process runs; {@link #observe} tells when it accepts connections. */
     Outcome startPrimary();
@@ -72,7 +72,7 @@ public interface PostgresServer extends AutoCloseable {
      * comes {@link #follow}, or {@link #promote}: removing standby.signal instead would start it without a new
      * timeline.
      */
-    Outcome startAlone();
+    Outcome startDetached();
 
     /** A standby streams from {@code leader} from now on, without a restart. */
     Outcome follow(Upstream leader);
@@ -88,16 +88,16 @@ public interface PostgresServer extends AutoCloseable {
      * @param first whether commits may have waited for no standby until now; then only a checkpoint proves that they
      *     wait
      */
-    Counted count(Epoch epoch, StandbySet standbys, boolean first);
+    Counted setSynchronousStandbys(Epoch epoch, StandbySet standbys, boolean first);
 
     /**
      * Promotes by the promote file and SIGUSR1 and waits until writes are accepted. pg_control shows the new timeline with the next
      * {@link #checkpoint} only, and a rewind of the others needs that.
      */
-    Outcome promote(Duration patience);
+    Outcome promote(Duration timeout);
 
     /** The same, onto a timeline whose number is {@code least} or higher. */
-    Outcome promote(Duration patience, Timeline least);
+    Outcome promote(Duration timeout, Timeline least);
 
     /**
      * A fast shutdown, after which no process is left. When {@code timeout} expires it becomes an immediate shutdown,
@@ -105,11 +105,11 @@ public interface PostgresServer extends AutoCloseable {
      *
      * @param successor the standby that takes over; only this one has to receive all WAL, and the server is then killed
      */
-    Outcome stop(Duration patience, Optional<InstanceId> successor);
+    Outcome stop(Duration timeout, Optional<InstanceId> successor);
 
     /** The same without a successor. */
-    default Outcome stop(Duration patience) {
-        return stop(patience, Optional.empty());
+    default Outcome stop(Duration timeout) {
+        return stop(timeout, Optional.empty());
     }
 
     /** Fences the server: kills every process of this data directory, and returns when none is left. */
@@ -145,7 +145,7 @@ public interface PostgresServer extends AutoCloseable {
      * A health check by processes and SQL that takes at most {@code timeout}. A server that does not answer is
      * reported as UNKNOWN, not as stopped.
      */
-    PostgresReport observe(Duration patience);
+    PostgresReport observe(Duration timeout);
 
     /** Adopts a running server of this data directory, as after a restart of the agent. False if none runs. */
     boolean adopt();
@@ -191,7 +191,7 @@ public interface PostgresServer extends AutoCloseable {
      * How a primary's roles and databases differ from the declaration, with the OIDs of those of {@code drops} that
      * exist. It changes nothing.
      */
-    DriftReport drift(Duration patience, List<CatalogObject> drops);
+    DriftReport drift(Duration timeout, List<CatalogObject> drops);
 
     /**
      * Replaces a stopped server's data directory by what {@link Backups#restore} has built for this operation. The
@@ -266,7 +266,7 @@ public interface PostgresServer extends AutoCloseable {
     }
 
     /**
-     * The result of {@link #count}.
+     * The result of {@link #setSynchronousStandbys}.
      *
      * @param barrier the end of WAL on a running primary; a standby that has flushed this much acknowledges under the
      *     new setting
@@ -326,7 +326,7 @@ public interface PostgresServer extends AutoCloseable {
     }
 
     /** The progress of a long task. */
-    record Progress(long doneBytes, Optional<Long> totalBytes, Optional<Recovered> recovered) {
+    record Progress(long doneBytes, Optional<Long> totalBytes, Optional<RecoveryProgress> recovered) {
 
         /** For any task but a recovery. */
         public Progress(long doneBytes, Optional<Long> totalBytes) {

@@ -136,7 +136,7 @@ public record Programs(Path directory, int major) {
     private static Optional<Integer> askedVersion(Path bin) {
         var commands = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"));
         var ran = commands.run(List.of(bin.resolve("postgres").toString(), "--version"), Duration.ofSeconds(10));
-        if (ran instanceof ProgramRunner.Ran.Exited exited) {
+        if (ran instanceof ProgramRunner.Result.Exited exited) {
             var match = Pattern.compile("\\(PostgreSQL\\) (\\d+)").matcher(exited.output());
             return match.find() ? Optional.of(Integer.parseInt(match.group(1))) : Optional.empty();
         }

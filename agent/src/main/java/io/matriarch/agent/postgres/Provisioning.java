@@ -16,7 +16,7 @@ import io.matriarch.agent.postgres.internal.directory.DataReplacement;
 import io.matriarch.agent.postgres.internal.directory.RestoredData;
 import io.matriarch.agent.postgres.internal.directory.WalVolume;
 import io.matriarch.agent.postgres.internal.rejoin.BaseBackup;
-import io.matriarch.agent.postgres.internal.rejoin.Comparison;
+import io.matriarch.agent.postgres.internal.rejoin.TimelineComparison;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.server.MemberSettings;
@@ -29,7 +29,7 @@ import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.PitrSource;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ final class Provisioning {
     private final ProgramRunner commands;
     private final Installation installation;
     private final DataInspection inspection;
-    private final Comparison comparison;
+    private final TimelineComparison comparison;
     private final InstantSource clock;
     private final DataReplacement replacement;
     private final BackrestRestore restore;
@@ -76,7 +76,7 @@ final class Provisioning {
             OsAccount account,
             Installation installation,
             DataInspection inspection,
-            Comparison comparison,
+            TimelineComparison comparison,
             InstantSource clock) {
         this.home = home;
         this.installation = installation;
@@ -93,11 +93,11 @@ final class Provisioning {
     }
 
     Outcome initialize(ServerSettings settings, Programs programs, Consumer<Progress> progress) throws IOException {
-        if (!(inspection.look() instanceof DataDirectory.Absent there)) {
+        if (!(inspection.inspect() instanceof DataDirectory.Absent there)) {
             return new Outcome.Failed("a data directory already exists");
         }
         installation.prepare(settings);
-        var origin = settings.cluster().inside().origin();
+        var origin = settings.cluster().databaseSettings().origin();
         if (origin.isPresent()) {
             return initialize(settings, origin.get(), there, progress);
         }
@@ -120,14 +120,14 @@ final class Provisioning {
     }
 
     private Outcome initialize(
-            ServerSettings settings, Origin origin, DataDirectory.Absent there, Consumer<Progress> progress)
+            ServerSettings settings, PitrSource origin, DataDirectory.Absent there, Consumer<Progress> progress)
             throws IOException {
         owner.renew();
         installation.configureBackups(settings);
         var outcome = restore.make(settings, origin.cluster(), FIRST, origin.restoration(), progress);
         if (outcome instanceof Outcome.Done) {
             replacement.replaceBy(RestoredData.of(home.data(), FIRST), there, Quarantine.stamp(clock.instant()));
-            installation.configure(settings, new StartAs.Primary(), Configuration.NOBODY);
+            installation.configure(settings, new StartAs.Primary(), Configuration.NO_STANDBYS);
             LOG.info("initialized from a backup of {}", origin.cluster());
         }
         return outcome;
@@ -147,22 +147,22 @@ final class Provisioning {
             LOG.info("cloning the upstream {}, because a major upgrade was rolled back", leader.instance());
         }
         var source = needsEveryCommit ? leader : preferred;
-        Sql.Answer<Fitness.Past> answer;
+        Sql.Answer<TimelineCompatibility.WalHistory> answer;
         Sql.Answer<Map<String, Path>> tablespaces;
         Optional<Integer> version;
-        try (var history = comparison.historyOf(source)) {
-            answer = history.past();
+        try (var history = comparison.sessionWith(source)) {
+            answer = history.walHistory();
             tablespaces = answer.toOptional().isPresent()
                     ? history.tablespaces()
                     : new Sql.Answer.Unreachable<>(answer.problem());
             version =
                     tablespaces.toOptional().flatMap(_ -> history.majorVersion().toOptional());
         }
-        if (!(answer instanceof Sql.Answer.Value<Fitness.Past>(var theirs)
+        if (!(answer instanceof Sql.Answer.Value<TimelineCompatibility.WalHistory>(var theirs)
                 && tablespaces instanceof Sql.Answer.Value<Map<String, Path>>(var locations))) {
             return new Outcome.Failed(source.instance() + " cannot be cloned: " + tablespaces.problem());
         }
-        var there = inspection.look();
+        var there = inspection.inspect();
         if (there instanceof DataDirectory.Present present
                 && !present.system().equals(theirs.system())
                 && !settings.former().equals(Optional.of(present.system()))) {
@@ -182,7 +182,7 @@ final class Provisioning {
                 ? new Outcome.Done()
                 : fromMember(source, settings, matching, locations, stamp, progress);
         if (outcome instanceof Outcome.Done) {
-            identify(settings, source, fresh);
+            assignOwnerId(settings, source, fresh);
             replacement.replaceBy(fresh, there, stamp);
             forgetDamage();
         }
@@ -190,7 +190,7 @@ final class Provisioning {
     }
 
     /** A standby cluster is a copy of its upstream. Two sites are not: only one of them is writable, so they may share a stanza. */
-    private void identify(ServerSettings settings, Upstream source, Path fresh) throws IOException {
+    private void assignOwnerId(ServerSettings settings, Upstream source, Path fresh) throws IOException {
         if (MemberSettings.isMember(settings, source)
                 || (MemberSettings.isOtherSite(settings, source) && owner.read().isEmpty())) {
             owner.inherit(fresh, settings.instance().cluster());
@@ -202,27 +202,27 @@ final class Provisioning {
     private boolean fromBackup(
             ServerSettings settings,
             Upstream source,
-            Fitness.Past past,
+            TimelineCompatibility.WalHistory past,
             Path fresh,
             String stamp,
             Consumer<Progress> progress)
             throws IOException {
         var cluster = settings.cluster();
         if (backupWasTried
-                || cluster.around().backups().isEmpty()
+                || cluster.sidecars().backups().isEmpty()
                 || cluster.value(NamedSetting.CLONE_FROM)
                         .filter("backup"::equals)
                         .isEmpty()) {
             return false;
         }
         backupWasTried = true;
-        if (!cluster.inside().runsWorkers()) {
+        if (!cluster.databaseSettings().runsWorkers()) {
             // A standby has to start with as many background workers as the server had that the backup was taken of.
             LOG.info("pg_clone_from is backup, but falling back to pg_basebackup: pg_pitr lacks workers: true");
             return false;
         }
         Optional<String> id;
-        try (var history = comparison.historyOf(source)) {
+        try (var history = comparison.sessionWith(source)) {
             id = MemberSettings.isMember(settings, source) || MemberSettings.isOtherSite(settings, source)
                     ? history.ownerId(settings.instance().cluster())
                     : Optional.of(OwnerId.ORIGINAL);
@@ -239,7 +239,7 @@ final class Provisioning {
         }
         // The backup may have been taken by the cluster that this one is a copy of.
         var taker = fresh.resolve(OwnerId.nameInData(settings.instance().cluster()));
-        if (cluster.inside().origin().isPresent()
+        if (cluster.databaseSettings().origin().isPresent()
                 && !OwnerId.read(taker).orElse(OwnerId.ORIGINAL).equals(id.get())) {
             new CopyIsolation(fresh).forgetSettings();
         }
@@ -257,7 +257,7 @@ final class Provisioning {
             Consumer<Progress> progress)
             throws IOException {
         var fresh = replacement.fresh(stamp);
-        var holdings = replacement.holdings(fresh, locations, programs.major());
+        var holdings = replacement.holdingDirectories(fresh, locations, programs.major());
         var wal = walVolume.create(settings, stamp);
         var connection = installation.configuration(settings).connectionTo(source);
         var outcome = new BaseBackup(commands).into(fresh, programs, connection, wal, holdings, progress);

@@ -21,11 +21,11 @@ public record ReceiverGate(boolean guards, boolean vouched) {
     }
 
     public ReceiverGate in(ClusterSettings settings) {
-        return new ReceiverGate(settings.inside().upstream().isPresent(), vouched);
+        return new ReceiverGate(settings.databaseSettings().upstream().isPresent(), vouched);
     }
 
     /** The agent has decided that the server follows an upstream. */
-    public ReceiverGate told() {
+    public ReceiverGate permit() {
         return new ReceiverGate(guards, true);
     }
 
@@ -38,7 +38,7 @@ public record ReceiverGate(boolean guards, boolean vouched) {
     /** After a comparison with the upstream that the server is configured for. */
     public ReceiverGate after(Fit fit) {
         return switch (fit) {
-            case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> told();
+            case Fit.CanStream _, Fit.InArchive _, Fit.BlocksCommits _ -> permit();
             // It may need the upstream's WAL to become consistent.
             case Fit.Untold _ -> this;
             case Fit.Unknown unknown -> new ReceiverGate(guards, unknown.isRefused());

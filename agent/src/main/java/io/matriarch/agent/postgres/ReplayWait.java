@@ -25,10 +25,10 @@ record ReplayWait(
     private static final String REASON = "the promotion waits for WAL replay";
 
     /** The agent takes new orders between two waits. */
-    private static final Duration LONGEST = Duration.ofMillis(250);
+    private static final Duration WAIT_LIMIT = Duration.ofMillis(250);
 
-    private static final Duration ANSWER = Duration.ofSeconds(2);
-    private static final Duration BETWEEN_POLLS = Duration.ofMillis(3);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
 
     private static final String QUERY = """
             SELECT pg_catalog.pg_last_wal_replay_lsn()::text, pg_catalog.pg_is_wal_replay_paused(), coalesce(wait_event, ''),
@@ -44,8 +44,8 @@ record ReplayWait(
 
     WalStorage.Replay until(Lsn target, ServerSettings settings) {
         var last = new AtomicReference<>(Optional.<Status>empty());
-        waiting.until(waiting.deadline(LONGEST), BETWEEN_POLLS, () -> {
-            var status = sql.ask(ANSWER, ReplayWait::status).toOptional().flatMap(found -> found);
+        waiting.until(waiting.deadline(WAIT_LIMIT), POLL_INTERVAL, () -> {
+            var status = sql.ask(QUERY_TIMEOUT, ReplayWait::status).toOptional().flatMap(found -> found);
             var unchanged = last.getAndSet(status).equals(status);
             if (status.isEmpty()
                     || status.get().replayed().isAtLeast(target)
@@ -76,7 +76,7 @@ record ReplayWait(
             }
         } else if (status.waitsForWal()) {
             // It would sleep for wal_retrieve_retry_interval before it reads pg_wal again.
-            postmaster.running().flatMap(processes::recovery).ifPresent(Signal.HUP::send);
+            postmaster.running().flatMap(processes::startupProcess).ifPresent(Signal.HUP::send);
         }
     }
 

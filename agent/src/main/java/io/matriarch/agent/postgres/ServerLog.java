@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class ServerLog {
 
     private static final int TAIL_BYTES = 16 << 10;
-    private static final int LONGEST = 300;
+    private static final int MAX_MESSAGE_LENGTH = 300;
 
     private static final Pattern FATAL = Pattern.compile(
             "\\b(?:FATAL|PANIC):  (.*)|,(?:FATAL|PANIC),\\w{5},\"((?:[^\"]|\"\")*+)|\"error_severity\":\"(?:FATAL|PANIC)\".*?\"message\":\"((?:[^\"\\\\]|\\\\.)*+)");
@@ -55,7 +55,7 @@ public final class ServerLog {
     }
 
     /** The files that the logging collector writes now; none without a collector. */
-    public static List<Path> collected(Path data) {
+    public static List<Path> collectorFiles(Path data) {
         try {
             return Files.readAllLines(data.resolve("current_logfiles")).stream()
                     .map(line -> data.resolve(line.substring(line.indexOf(' ') + 1)))
@@ -81,7 +81,7 @@ public final class ServerLog {
         return files().flatMap(file -> lastError(tail(file)).stream())
                 .findFirst()
                 .or(() -> report.state() == ServerState.STARTING ? lastWalError() : Optional.empty())
-                .map(report::quoting)
+                .map(report::withError)
                 .orElse(report);
     }
 
@@ -90,7 +90,7 @@ public final class ServerLog {
         return files().flatMap(file ->
                         lastError(tail(file), OF_THE_RECEIVER.asPredicate().negate()).stream())
                 .findFirst()
-                .map(report::quoting)
+                .map(report::withError)
                 .orElse(report);
     }
 
@@ -123,7 +123,7 @@ public final class ServerLog {
     }
 
     private Stream<Path> files() {
-        return Stream.concat(collected(data).stream(), Stream.of(stderr));
+        return Stream.concat(collectorFiles(data).stream(), Stream.of(stderr));
     }
 
     static Optional<String> lastError(String text) {
@@ -141,7 +141,7 @@ public final class ServerLog {
                 .map(message -> message.split("\n|\\\\n", 2)[0])
                 .filter(OF_THE_SERVER.asPredicate().and(wanted))
                 .reduce((_, later) -> later)
-                .map(message -> ServerErrors.QUOTED + message.substring(0, Math.min(LONGEST, message.length())));
+                .map(message -> ServerErrors.QUOTED + message.substring(0, Math.min(MAX_MESSAGE_LENGTH, message.length())));
     }
 
     private String tail(Path file) {

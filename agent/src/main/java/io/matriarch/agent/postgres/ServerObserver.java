@@ -9,7 +9,7 @@ import io.matriarch.agent.postgres.internal.server.DiskSpace;
 import io.matriarch.agent.postgres.internal.server.InstalledVersion;
 import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.agent.postgres.internal.server.Sql;
-import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.LocalWal;
 import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -26,18 +26,18 @@ final class ServerObserver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerObserver.class);
 
-    private static final Duration SOON = Duration.ofMinutes(5);
+    private static final Duration EARLY_EXIT = Duration.ofMinutes(5);
 
     private final ManagedServer server;
-    private final Declarations declarations;
-    private final OwnWal wal;
-    private final Rejoining rejoining;
+    private final DeclaredState declarations;
+    private final LocalWal wal;
+    private final Rewinder rewinder;
     private final UserSlots slots;
     private final DiskGuard disks;
     private final ServerLog log;
     private final Sql observing;
     private final InstalledVersion installed;
-    private final Look look;
+    private final StatusQuery statusQuery;
     private volatile List<String> slotNames = List.of();
     private volatile boolean answered;
     private volatile boolean endedOnPurpose;
@@ -47,22 +47,22 @@ final class ServerObserver implements AutoCloseable {
 
     ServerObserver(
             ManagedServer server,
-            Declarations declarations,
-            OwnWal wal,
-            Rejoining rejoining,
+            DeclaredState declarations,
+            LocalWal wal,
+            Rewinder rewinder,
             UserSlots slots,
             DiskGuard disks,
             PendingParameters pending) {
         this.server = server;
         this.declarations = declarations;
         this.wal = wal;
-        this.rejoining = rejoining;
+        this.rewinder = rewinder;
         this.slots = slots;
         this.disks = disks;
         log = new ServerLog(server.home.data(), server.installation.log());
         observing = server.newConnection();
         installed = new InstalledVersion(server::programs, server.commands);
-        look = new Look(pending);
+        statusQuery = new StatusQuery(pending);
         startedRecently = server.waiting.deadline(Duration.ZERO);
         quarantineDue = server.waiting.deadline(Quarantine.AGE_STEP);
     }
@@ -72,7 +72,7 @@ final class ServerObserver implements AutoCloseable {
     }
 
     /** Whether the last two postmasters have each exited by themselves, soon after this agent had started them. */
-    boolean keepsEnding() {
+    boolean isCrashLooping() {
         return endedEarlyBefore && hasEndedEarly();
     }
 
@@ -83,11 +83,11 @@ final class ServerObserver implements AutoCloseable {
     /** Forgets the previous postmaster, with its sessions and its log entries. */
     void beforeStart() {
         endedEarlyBefore = hasEndedEarly();
-        startedRecently = server.waiting.deadline(SOON);
+        startedRecently = server.waiting.deadline(EARLY_EXIT);
         answered = false;
         endedOnPurpose = false;
-        server.working.hangUp();
-        observing.hangUp();
+        server.session.disconnect();
+        observing.disconnect();
         log.skipToEnd();
     }
 
@@ -96,20 +96,20 @@ final class ServerObserver implements AutoCloseable {
         endedOnPurpose = true;
     }
 
-    PostgresReport observe(Duration patience) {
+    PostgresReport observe(Duration timeout) {
         var current = server.activity;
         if (current != null) {
             return PostgresReport.of(current);
         }
         if (server.postmaster.running().isEmpty() && !server.postmaster.adopt()) {
-            return observeEnded(patience);
+            return observeEnded(timeout);
         }
-        var answer = observing.ask(patience, look::at);
+        var answer = observing.ask(timeout, statusQuery::run);
         if (answer instanceof Sql.Answer.Value<PostgresReport>(var said)) {
             answered = true;
             slotNames = said.userSlots().ready();
             try {
-                return completed(said, patience);
+                return completed(said, timeout);
             } catch (RuntimeException bug) {
                 if (!said.isWritable()) {
                     throw bug;
@@ -121,24 +121,24 @@ final class ServerObserver implements AutoCloseable {
             }
         }
         if (server.postmaster.running().isEmpty()) {
-            return observeEnded(patience);
+            return observeEnded(timeout);
         }
-        return log.explaining(Observation.silent(answer, answered, server.installation.role()));
+        return log.explaining(FallbackReports.unanswered(answer, answered, server.installation.role()));
     }
 
-    private PostgresReport completed(PostgresReport said, Duration patience) {
+    private PostgresReport completed(PostgresReport said, Duration timeout) {
         // In a hands-off pause nothing is compared, and after a release no agent would open the gate.
-        server.installation.login().gate(server.settings, gate -> server.handsOff ? gate.told() : gate.after(said));
+        server.installation.login().gate(server.settings, gate -> server.handsOff ? gate.permit() : gate.after(said));
         if (server.handsOff) {
             restoreSynchronousStandbys();
         } else {
-            takeBackAlterations();
+            undoAlterSystem();
             expireQuarantine();
             server.installation.login().observed(said, server.settings);
         }
-        var report = rejoining.withQuarantine(wal.complete(explainPause(said, patience), patience));
-        wal.saw(report);
-        var complete = log.explaining(onItsDisks(slots.complete(report, server.settings, !server.handsOff)));
+        var report = rewinder.withQuarantine(wal.complete(explainPause(said, timeout), timeout));
+        wal.observed(report);
+        var complete = log.explaining(withDiskUsage(slots.complete(report, server.settings, !server.handsOff)));
         return installed.addTo(server.parameters.complete(
                 complete,
                 server.settings.cluster().majorVersion(),
@@ -148,7 +148,7 @@ final class ServerObserver implements AutoCloseable {
 
     private void restoreSynchronousStandbys() {
         try {
-            if (server.installation.restoreWaitsFor(server.waiting)) {
+            if (server.installation.restoreStandbyNames(server.waiting)) {
                 server.postmaster.signal(Signal.HUP);
             }
         } catch (IOException e) {
@@ -180,9 +180,9 @@ final class ServerObserver implements AutoCloseable {
         }
     }
 
-    private void takeBackAlterations() {
+    private void undoAlterSystem() {
         try {
-            if (server.installation.takeBackAlterations()) {
+            if (server.installation.undoAlterSystem()) {
                 server.postmaster.signal(Signal.HUP);
             }
         } catch (IOException unreadable) {
@@ -190,14 +190,14 @@ final class ServerObserver implements AutoCloseable {
         }
     }
 
-    private PostgresReport onItsDisks(PostgresReport report) {
+    private PostgresReport withDiskUsage(PostgresReport report) {
         return report.withSupplies(disks.complete(report.supplies())
-                .on(
+                .withDisks(
                         DiskSpace.at(server.home.data()),
                         DiskSpace.at(server.home.data().resolve("pg_wal"))));
     }
 
-    private PostgresReport observeEnded(Duration patience) {
+    private PostgresReport observeEnded(Duration timeout) {
         try {
             // The next primary pushes the same files, perhaps to the same path.
             new AsyncArchiver(server.home).kill();
@@ -206,13 +206,13 @@ final class ServerObserver implements AutoCloseable {
         }
         var left = server.processes.all();
         if (!left.isEmpty()) {
-            return Observation.leftovers(left);
+            return FallbackReports.orphaned(left);
         }
-        var directory = server.inspection.look();
-        var ended = onItsDisks(Observation.ended(
+        var directory = server.inspection.inspect();
+        var ended = withDiskUsage(FallbackReports.exited(
                 directory,
                 endedOnPurpose,
-                directory instanceof DataDirectory.Present ? wal.end(patience) : Optional.empty()));
+                directory instanceof DataDirectory.Present ? wal.end(timeout) : Optional.empty()));
         return directory instanceof DataDirectory.Present ? log.explainingExit(ended) : ended;
     }
 
@@ -240,7 +240,7 @@ final class ServerObserver implements AutoCloseable {
     }
 
     List<String> longTransactions() {
-        return look.longTransactions();
+        return statusQuery.longTransactions();
     }
 
     @Override

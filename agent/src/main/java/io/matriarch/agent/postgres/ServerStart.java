@@ -2,10 +2,10 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.internal.rejoin.Comparison;
+import io.matriarch.agent.postgres.internal.rejoin.TimelineComparison;
 import io.matriarch.agent.postgres.internal.server.Configuration.StartAs;
 import io.matriarch.agent.postgres.internal.wal.HistoryFiles;
-import io.matriarch.agent.postgres.internal.wal.OwnWal;
+import io.matriarch.agent.postgres.internal.wal.LocalWal;
 import io.matriarch.agent.postgres.internal.wal.WalFiles;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
 /** Prepares the data directory and the configuration of a stopped server for a role, and starts its postmaster. */
 record ServerStart(
         ManagedServer server,
-        Declarations declarations,
+        DeclaredState declarations,
         ServerObserver observer,
-        OwnWal wal,
+        LocalWal wal,
         HistoryFiles histories,
-        Comparison comparison,
+        TimelineComparison comparison,
         UserSlots slots) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerStart.class);
@@ -28,14 +28,14 @@ record ServerStart(
     Outcome as(StartAs role) {
         var installation = server.installation;
         var fences = server.postmaster.fences();
-        return server.during(null, programs -> {
-            var found = server.inspection.look();
+        return server.whileStopped(null, programs -> {
+            var found = server.inspection.inspect();
             if (!(found instanceof DataDirectory.Present)) {
                 return new Outcome.Failed("there is no usable data directory"
                         + (found instanceof DataDirectory.Unusable(var why) ? ": " + why : ""));
             }
-            server.parameters.primaryHas(server.inspection.control().settings());
-            installation.forgetSocketLock(server.settings);
+            server.parameters.setPrimaryLimits(server.inspection.control().settings());
+            installation.deleteSocketLock(server.settings);
             installation.forgetUndoneAlterations();
             slots.beforeStart(role instanceof StartAs.Standby);
             if (role instanceof StartAs.Standby(var leader, var _)) {
@@ -45,27 +45,27 @@ record ServerStart(
             histories.dropUnusedPlaceholders();
             declarations.guard().suspend();
             // Whether its recovery keeps failing is read from its log.
-            var inEnglish = observer.keepsEnding()
+            var inEnglish = observer.isCrashLooping()
                     && !(role instanceof StartAs.Primary)
                     && !(role instanceof StartAs.PromotedAtStart);
             observer.beforeStart();
-            if (role instanceof StartAs.StandbyOfNobody && isCrashedPrimaryOfAFencedSite()) {
+            if (role instanceof StartAs.DetachedStandby && isCrashedPrimaryOfAFencedSite()) {
                 installation.configure(server.settings, new StartAs.RewindTarget());
-                server.postmaster.forgetDeadPredecessor();
+                server.postmaster.deleteStaleLockFile();
                 CrashRecovery.run(server.home.data(), programs, server.commands);
             }
             LOG.debug("starting PostgreSQL as {}", role);
             return server.parameters.start(server.settings, () -> {
                 installation.configure(server.settings, role);
-                wal.grows();
+                wal.mayHaveGrown();
                 if (role instanceof StartAs.Primary && server.postmaster.fences() == fences) {
                     declarations.guard().regainAccess(programs);
                 }
                 var started = server.postmaster.start(programs, fences, inEnglish);
                 if (started instanceof Outcome.Done) {
-                    installation.checkpointer().started(installation.waitsFor());
+                    installation.checkpointer().started(installation.standbyNames());
                 }
-                wal.grows();
+                wal.mayHaveGrown();
                 return started;
             });
         });

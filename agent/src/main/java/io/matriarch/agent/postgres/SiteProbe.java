@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.internal.server.SiteAdvert;
+import io.matriarch.agent.postgres.internal.server.SiteAdvertisement;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.site.SiteQuery;
 import io.matriarch.agent.postgres.internal.site.SiteSlot;
@@ -37,9 +37,9 @@ public final class SiteProbe implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteProbe.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration USUAL = Duration.ofSeconds(1);
-    private static final Duration HURRIED = Duration.ofMillis(50);
-    private static final Duration LONGEST_HURRY = Duration.ofMinutes(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration FAST_POLL_LIMIT = Duration.ofMinutes(1);
     private static final Duration SLOT_ROUND = Duration.ofSeconds(5);
     private static final Duration RESTARTPOINT = Duration.ofMinutes(10);
 
@@ -51,7 +51,7 @@ public final class SiteProbe implements AutoCloseable {
     /** Receives every result, on any thread. */
     @FunctionalInterface
     public interface Listener {
-        void seen(NodeAddress address, Optional<PeerServer> server, String problem);
+        void observed(NodeAddress address, Optional<PeerServer> server, String problem);
     }
 
     private final Home home;
@@ -62,7 +62,7 @@ public final class SiteProbe implements AutoCloseable {
     private final Thread slotThread;
 
     private volatile AgentConfig config;
-    private volatile Optional<Deadline> hurry = Optional.empty();
+    private volatile Optional<Deadline> fastPolling = Optional.empty();
     private volatile @Nullable SiteQuery local;
 
     public SiteProbe(Home home, AgentConfig config, Ticker ticker, Listener listener) {
@@ -85,8 +85,8 @@ public final class SiteProbe implements AutoCloseable {
         if (!next.equals(before) && !access(next).equals(access(before))) {
             restart();
         }
-        if (awaitsPrimary != hurry.isPresent()) {
-            hurry = Optional.of(Deadline.in(LONGEST_HURRY, ticker)).filter(_ -> awaitsPrimary);
+        if (awaitsPrimary != fastPolling.isPresent()) {
+            fastPolling = Optional.of(Deadline.in(FAST_POLL_LIMIT, ticker)).filter(_ -> awaitsPrimary);
             hosts.forEach(host -> host.due.release());
         }
     }
@@ -132,8 +132,8 @@ public final class SiteProbe implements AutoCloseable {
     private boolean keepSlot(Connection connection) throws SQLException {
         var own = SiteQuery.on(connection);
         local = own;
-        if (SiteAdvert.of(ServerSettings.of(config))
-                .filter(SiteAdvert::promotable)
+        if (SiteAdvertisement.of(ServerSettings.of(config))
+                .filter(SiteAdvertisement::promotable)
                 .isEmpty()) {
             return SiteSlot.drop(connection);
         }
@@ -173,8 +173,8 @@ public final class SiteProbe implements AutoCloseable {
             try (var sql = new Sql(() -> Sql.Target.replicator(home, ServerSettings.of(config), server), ticker)) {
                 var session = Deadline.in(SESSION, ticker);
                 while (true) {
-                    if (session.hasPassed() && !hurries()) {
-                        sql.hangUp();
+                    if (session.hasPassed() && !pollsFast()) {
+                        sql.disconnect();
                         closedPorts = Optional.empty();
                         session = Deadline.in(SESSION, ticker);
                     }
@@ -191,16 +191,16 @@ public final class SiteProbe implements AutoCloseable {
             var found = answer.toOptional();
             last = found;
             if (!thread.isInterrupted()) {
-                listener.seen(
+                listener.observed(
                         server.address(),
                         found.map(peer -> peer.asPeer(
                                 server.address(), ServerSettings.of(config), local, closedPorts.orElse(List.of()))),
                         answer.problem());
             }
-            if (!hurries() && !closedPorts.equals(Optional.of(List.<Integer>of()))) {
+            if (!pollsFast() && !closedPorts.equals(Optional.of(List.<Integer>of()))) {
                 closedPorts = found.flatMap(SiteQuery::advert)
                         .filter(advert -> advert.clients().isPresent())
-                        .flatMap(SiteAdvert::poolerPort)
+                        .flatMap(SiteAdvertisement::poolerPort)
                         .map(port ->
                                 Stream.of(port, port + 1).filter(this::isClosed).toList());
             }
@@ -208,20 +208,20 @@ public final class SiteProbe implements AutoCloseable {
             if (refusals == QUICK_REFUSALS) {
                 return WHILE_REFUSED;
             }
-            return hurries() ? HURRIED.multipliedBy(found.isPresent() ? 1 : 5) : USUAL;
+            return pollsFast() ? FAST_POLL_INTERVAL.multipliedBy(found.isPresent() ? 1 : 5) : POLL_INTERVAL;
         }
 
         private boolean isClosed(int port) {
             try (var socket = new Socket()) {
-                socket.connect(new InetSocketAddress(server.address().value(), port), (int) USUAL.toMillis());
+                socket.connect(new InetSocketAddress(server.address().value(), port), (int) POLL_INTERVAL.toMillis());
                 return false;
             } catch (IOException closed) {
                 return true;
             }
         }
 
-        private boolean hurries() {
-            return hurry.filter(until -> !until.hasPassed()).isPresent();
+        private boolean pollsFast() {
+            return fastPolling.filter(until -> !until.hasPassed()).isPresent();
         }
     }
 }

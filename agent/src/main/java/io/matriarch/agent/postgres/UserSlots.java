@@ -44,7 +44,7 @@ final class UserSlots implements AutoCloseable {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
     private static final Duration WARNING_LASTS = Duration.ofDays(1);
-    private static final int MOST_DOUBLINGS = 8;
+    private static final int MAX_DOUBLINGS = 8;
     private static final int FIRST_WITH_SLOT_SYNC = 170_000;
 
     /** Reads the role that the data directory was last configured for. */
@@ -69,7 +69,7 @@ final class UserSlots implements AutoCloseable {
     private SlotReport last = SlotReport.NONE;
     private SortedMap<String, byte[]> fetched = new TreeMap<>();
     private Optional<Long> fetchedSinceNanos = Optional.empty();
-    private int restartsInVain;
+    private int futileRestarts;
     private SortedMap<String, String> unreadyAtPromotion = new TreeMap<>();
     private Deadline warnUntil;
 
@@ -166,7 +166,7 @@ final class UserSlots implements AutoCloseable {
                             || MemberSettings.isOtherSite(settings, upstream))) {
                 var from = sourceFor(upstream, settings);
                 used = from;
-                from.copies().round(keepsCopies(settings)).ifPresent(round -> took(from, round));
+                from.copies().round(keepsCopies(settings)).ifPresent(round -> recordRound(from, round));
             }
         } catch (IOException e) {
             LOG.warn("cannot copy replication slots: {}", e.toString());
@@ -194,14 +194,14 @@ final class UserSlots implements AutoCloseable {
         return MemberSettings.delay(settings).isEmpty()
                 && settings.members().stream()
                         .anyMatch(member -> member.instance().equals(settings.instance())
-                                ? member.mayLead() && !member.patroni().nofailover()
+                                ? member.mayBePromoted() && !member.patroni().nofailover()
                                 : member.patroni()
                                         .replicatefrom()
                                         .filter(settings.instance()::equals)
                                         .isPresent());
     }
 
-    private synchronized void took(Source from, SlotCopies.Round round) {
+    private synchronized void recordRound(Source from, SlotCopies.Round round) {
         if (!from.equals(source)) {
             return;
         }
@@ -209,14 +209,14 @@ final class UserSlots implements AutoCloseable {
         var now = ticker.nanos();
         var loads = fetched.keySet().stream().anyMatch(name -> !ledger.isDeferred(name));
         if (round.report().unready().isEmpty()) {
-            restartsInVain = 0;
+            futileRestarts = 0;
             fetchedSinceNanos = Optional.empty();
         } else if (loads) {
             fetchedSinceNanos = Optional.of(fetchedSinceNanos.orElse(now));
         }
         var waited = Duration.ofNanos(now - fetchedSinceNanos.orElse(now));
-        var turn = STAGGER.multipliedBy(rank(from) + (1L << Math.min(restartsInVain, MOST_DOUBLINGS)) - 1);
-        var restart = loads && waited.compareTo(round.othersStream() ? turn : turn.plus(LONGEST_WAIT)) >= 0;
+        var step = STAGGER.multipliedBy(rank(from) + (1L << Math.min(futileRestarts, MAX_DOUBLINGS)) - 1);
+        var restart = loads && waited.compareTo(round.othersStream() ? step : step.plus(LONGEST_WAIT)) >= 0;
         last = new SlotReport(
                 round.report().ready(), round.report().unready(), round.report().warnings(), restart);
     }
@@ -240,7 +240,7 @@ final class UserSlots implements AutoCloseable {
     /** The server is about to start; a standby gets the copies that were fetched. */
     synchronized void beforeStart(boolean standby) throws IOException {
         var states = standby ? fetched : new TreeMap<String, byte[]>();
-        restartsInVain += last.wantsRestart() ? 1 : 0;
+        futileRestarts += last.wantsRestart() ? 1 : 0;
         forget();
         ledger.serverStarts();
         for (var state : states.entrySet()) {

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 /** Polls for conditions that cannot notify the agent. */
 public record Waiting(Ticker ticker, Pause pause) {
 
-    public Deadline deadline(Duration patience) {
-        return Deadline.in(patience, ticker);
+    public Deadline deadline(Duration timeout) {
+        return Deadline.in(timeout, ticker);
     }
 
     /**

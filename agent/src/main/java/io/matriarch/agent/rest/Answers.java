@@ -49,36 +49,36 @@ final class Answers {
 
     /** @param withBody false leaves out the body of a health check, which can take a read from etcd */
     static Answer of(
-            String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now, boolean withBody) {
+            String path, SortedMap<String, String> query, Snapshot seen, Lookups lookups, long now, boolean withBody) {
         var leader = seen.isLeaderAt(now);
         var standbyLeader = seen.isStandbyLeaderAt(now);
         return switch (path) {
-            case ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER ->
+            case ServiceMembers.POOLED_PRIMARY_CHECK ->
                 Answer.text(pooledPrimaryStatus(seen, now), withBody ? primaryOfStandby(seen) : "");
             case MemberProbe.PATH -> MemberProbe.answer(seen);
             case "/failsafe" -> Answer.json(Answer.OK, failsafe(seen));
-            case "/patroni" -> Answer.json(Answer.OK, whole(seen, inquiry));
+            case "/patroni" -> Answer.json(Answer.OK, whole(seen, lookups));
             case "/liveness" -> code(isAlive(seen, now));
             case "/readiness" -> code(leader || isReady(query, seen));
-            case "/cluster" -> Answer.json(Answer.OK, ClusterAnswer.of(seen, leader || standbyLeader, inquiry));
+            case "/cluster" -> Answer.json(Answer.OK, ClusterAnswer.of(seen, leader || standbyLeader, lookups));
             case "/history" ->
-                Answer.json(Answer.OK, PatroniKeys.told(inquiry.inEtcd(List.of(PatroniKeys.HISTORY)), seen.history()));
+                Answer.json(Answer.OK, PatroniKeys.historyIn(lookups.inEtcd(List.of(PatroniKeys.HISTORY)), seen.history()));
             case "/config" -> Answer.json(Answer.OK, PatroniKeys.settings(seen.config()));
-            case "/metrics" -> Answer.text(Answer.OK, Metrics.of(seen, inquiry, leader, standbyLeader));
+            case "/metrics" -> Answer.text(Answer.OK, Metrics.of(seen, lookups, leader, standbyLeader));
             default ->
                 path.startsWith(ServiceMembers.POOLED + "/")
                         ? pooled(
-                                of(path.substring(ServiceMembers.POOLED.length()), query, seen, inquiry, now, withBody),
+                                of(path.substring(ServiceMembers.POOLED.length()), query, seen, lookups, now, withBody),
                                 seen)
                         : Answer.json(
-                                passes(path, query, seen, inquiry, now) ? Answer.OK : Answer.UNAVAILABLE,
-                                withBody ? body(seen, inquiry) : "");
+                                passes(path, query, seen, lookups, now) ? Answer.OK : Answer.UNAVAILABLE,
+                                withBody ? body(seen, lookups) : "");
         };
     }
 
     /** A health check. Those for the leader ignore tags. */
     private static boolean passes(
-            String path, SortedMap<String, String> query, Snapshot seen, Inquiry inquiry, long now) {
+            String path, SortedMap<String, String> query, Snapshot seen, Lookups lookups, long now) {
         var leader = seen.isLeaderAt(now);
         var standbyLeader = seen.isStandbyLeaderAt(now);
         var tags = PatroniKeys.tags(seen.config());
@@ -89,14 +89,14 @@ final class Answers {
             case "/leader" -> leader || standbyLeader;
             case "/standby-leader", "/standby_leader" -> standbyLeader;
             case "/replica" -> replica && !standbyLeader;
-            case "/async", "/asynchronous" -> replica && !standbyLeader && !seen.isSynchronous(inquiry);
+            case "/async", "/asynchronous" -> replica && !standbyLeader && !seen.isSynchronous(lookups);
             case "/read-only" -> (leader && tagged) || replica;
             case "/read-only-sync", "/read-only-synchronous" ->
-                ((leader || standbyLeader) && tagged) || (replica && seen.passesSync(inquiry));
+                ((leader || standbyLeader) && tagged) || (replica && seen.passesSync(lookups));
             case "/read-only-quorum" ->
-                ((leader || standbyLeader) && tagged) || (replica && seen.isSynchronous(inquiry));
-            case "/sync", "/synchronous" -> replica && seen.passesSync(inquiry);
-            case "/quorum" -> replica && seen.isSynchronous(inquiry);
+                ((leader || standbyLeader) && tagged) || (replica && seen.isSynchronous(lookups));
+            case "/sync", "/synchronous" -> replica && seen.passesSync(lookups);
+            case "/quorum" -> replica && seen.isSynchronous(lookups);
             case "/health" -> tagged && seen.isRunning();
             default -> false;
         };
@@ -108,9 +108,9 @@ final class Answers {
      *
      * @param primariesUp see {@link ServiceMembers#PRIMARIES_UP}
      */
-    static boolean lagsBehindLivePrimary(Snapshot seen, String primariesUp, Inquiry inquiry) {
+    static boolean lagsBehindLivePrimary(Snapshot seen, String primariesUp, Lookups lookups) {
         return seen.exceedsMaxLag()
-                && (primariesUp.matches("[1-9]\\d*") || (!seen.isStreaming() && inquiry.hasLeader()));
+                && (primariesUp.matches("[1-9]\\d*") || (!seen.isStreaming() && lookups.hasLeader()));
     }
 
     /** Every member takes part in failsafe mode. */
@@ -159,7 +159,7 @@ final class Answers {
      */
     private static boolean isAlive(Snapshot seen, long now) {
         var ttl = seen.config().lease().ttl().toNanos();
-        return now - seen.beatNanos() < (seen.server().isWritable() ? ttl : 2 * ttl);
+        return now - seen.lastStepNanos() < (seen.server().isWritable() ? ttl : 2 * ttl);
     }
 
     /** A replica that does not stream cannot say how far behind it is, so it fails every bound on the lag. */
@@ -230,11 +230,11 @@ final class Answers {
     }
 
     /** The status, with what has to be looked up. */
-    private static ObjectNode whole(Snapshot seen, Inquiry inquiry) {
-        var node = body(seen, inquiry);
-        inquiry.startedAt().ifPresent(at -> node.put("postmaster_start_time", words(at)));
+    private static ObjectNode whole(Snapshot seen, Lookups lookups) {
+        var node = body(seen, lookups);
+        lookups.startedAt().ifPresent(at -> node.put("postmaster_start_time", words(at)));
         if (node.get("xlog") instanceof ObjectNode xlog && seen.isReplica()) {
-            seen.replayedAt(inquiry.now()).ifPresent(at -> xlog.put("replayed_timestamp", words(at)));
+            seen.replayedAt(lookups.now()).ifPresent(at -> xlog.put("replayed_timestamp", words(at)));
         }
         return node;
     }
@@ -244,7 +244,7 @@ final class Answers {
         return TIMESTAMP.format(moment.atOffset(ZoneOffset.UTC));
     }
 
-    private static ObjectNode body(Snapshot seen, Inquiry inquiry) {
+    private static ObjectNode body(Snapshot seen, Lookups lookups) {
         var server = seen.server();
         var node = JSON.objectNode();
         node.put("state", PatroniWords.state(server));
@@ -264,11 +264,11 @@ final class Answers {
         server.timeline().ifPresent(timeline -> node.put("timeline", timeline.value()));
         if (!server.standbys().isEmpty()) {
             var links = JSON.arrayNode();
-            server.standbys().forEach(link -> links.add(link(link, seen, inquiry)));
+            server.standbys().forEach(link -> links.add(link(link, seen, lookups)));
             node.set("replication", links);
         }
         seen.replicationState().ifPresent(state -> node.put("replication_state", state));
-        if (seen.isSynchronous(inquiry)) {
+        if (seen.isSynchronous(lookups)) {
             node.put("sync_standby", true);
             node.put("quorum_standby", true);
         }
@@ -297,16 +297,16 @@ final class Answers {
         return version < 1000 ? version * 10_000 : version;
     }
 
-    private static ObjectNode link(StandbyLink link, Snapshot seen, Inquiry inquiry) {
+    private static ObjectNode link(StandbyLink link, Snapshot seen, Lookups lookups) {
         var node = JSON.objectNode();
-        node.put("usename", seen.config().settings().inside().replicationRole().value());
+        node.put("usename", seen.config().settings().databaseSettings().replicationRole().value());
         node.put("application_name", link.applicationName());
         node.put("state", link.state().toLowerCase(Locale.ROOT));
         var member = seen.config().members().stream()
                 .filter(other -> StandbyName.isOf(other.instance(), link.applicationName()))
                 .findFirst();
         member.ifPresent(other -> node.put("client_addr", other.address().value()));
-        var counts = member.filter(other -> seen.counts(other, inquiry)).isPresent();
+        var counts = member.filter(other -> seen.isInSyncSet(other, lookups)).isPresent();
         node.put("sync_state", counts ? "quorum" : "async");
         node.put("sync_priority", counts ? 1 : 0);
         return node;

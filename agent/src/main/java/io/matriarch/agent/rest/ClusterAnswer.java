@@ -32,16 +32,16 @@ final class ClusterAnswer {
     private static final String POSITION = "xlog_location";
 
     private final Snapshot seen;
-    private final Inquiry inquiry;
+    private final Lookups lookups;
     private final MemberNames names;
     private final SortedMap<String, String> shown;
     private final Optional<String> leader;
 
-    private ClusterAnswer(Snapshot seen, Inquiry inquiry, boolean leads) {
+    private ClusterAnswer(Snapshot seen, Lookups lookups, boolean leads) {
         this.seen = seen;
-        this.inquiry = inquiry;
+        this.lookups = lookups;
         names = MemberNames.of(seen.config().settings());
-        shown = inquiry.inEtcd(Stream.concat(
+        shown = lookups.inEtcd(Stream.concat(
                         Stream.of(LEADER),
                         seen.config().members().stream()
                                 .map(Member::instance)
@@ -54,8 +54,8 @@ final class ClusterAnswer {
     }
 
     /** @param leads whether this member holds the leader key */
-    static ObjectNode of(Snapshot seen, boolean leads, Inquiry inquiry) {
-        return new ClusterAnswer(seen, inquiry, leads).node();
+    static ObjectNode of(Snapshot seen, boolean leads, Lookups lookups) {
+        return new ClusterAnswer(seen, lookups, leads).node();
     }
 
     private static String key(String member) {
@@ -81,39 +81,39 @@ final class ClusterAnswer {
         var config = seen.config();
         var name = names.nameOf(member.instance());
         var leads = leader.filter(name::equals).isPresent();
-        var said = said(name);
+        var memberKey = memberKey(name);
         var link = link(member);
         var node = JSON.objectNode();
         node.put("name", name);
-        var synchronous = !leads && seen.counts(member, inquiry) && isStreaming(said, link);
+        var synchronous = !leads && seen.isInSyncSet(member, lookups) && isStreaming(memberKey, link);
         node.put("role", leads ? leaderRole() : synchronous ? "sync_standby" : "replica");
         if (synchronous) {
             node.put("quorum_standby", true);
         }
-        node.put("state", state(said, link, leads));
+        node.put("state", state(memberKey, link, leads));
         node.put("api_url", PatroniWords.apiUrl(member.address(), config));
         node.put("host", member.address().value());
         node.put("port", config.settings().port());
         for (var field :
                 List.of("timeline", "pending_restart", "pending_restart_reason", ScheduleKeys.RESTART, "tags")) {
-            var value = said.path(field);
+            var value = memberKey.path(field);
             if (value.isValueNode() || !value.isEmpty()) {
                 node.set(field, value);
             }
         }
         if (!leads) {
-            progress(node, "", link.flatMap(StandbyLink::replayed), said.path(POSITION));
-            progress(node, "receive_", link.flatMap(StandbyLink::flushed), said.path("receive_lsn"));
-            progress(node, "replay_", link.flatMap(StandbyLink::replayed), said.path("replay_lsn"));
+            progress(node, "", link.flatMap(StandbyLink::replayed), memberKey.path(POSITION));
+            progress(node, "receive_", link.flatMap(StandbyLink::flushed), memberKey.path("receive_lsn"));
+            progress(node, "replay_", link.flatMap(StandbyLink::replayed), memberKey.path("replay_lsn"));
         }
         return node;
     }
 
     private String leaderRole() {
-        return seen.config().settings().inside().upstream().isPresent() ? "standby_leader" : LEADER;
+        return seen.config().settings().databaseSettings().upstream().isPresent() ? "standby_leader" : LEADER;
     }
 
-    private JsonNode said(String member) {
+    private JsonNode memberKey(String member) {
         var text = member.equals(seen.name())
                 ? PatroniKeys.member(seen.report(), seen.config())
                 : shown.getOrDefault(key(member), "");
@@ -130,25 +130,25 @@ final class ClusterAnswer {
                 .findFirst();
     }
 
-    private static boolean isStreaming(JsonNode said, Optional<StandbyLink> link) {
+    private static boolean isStreaming(JsonNode memberKey, Optional<StandbyLink> link) {
         return "streaming"
                 .equals(link.map(StandbyLink::state)
-                        .orElse(said.path("replication_state").asText()));
+                        .orElse(memberKey.path("replication_state").asText()));
     }
 
-    private static String state(JsonNode said, Optional<StandbyLink> link, boolean leads) {
-        var own = said.path("state").asText(leads ? "running" : "unknown");
+    private static String state(JsonNode memberKey, Optional<StandbyLink> link, boolean leads) {
+        var own = memberKey.path("state").asText(leads ? "running" : "unknown");
         return leads
                 ? own
                 : link.map(StandbyLink::state)
-                        .orElse(said.path("replication_state").asText(own));
+                        .orElse(memberKey.path("replication_state").asText(own));
     }
 
     /** A position and its lag in bytes: as this server sees it live, or else by the member's key and the leader's. */
     private void progress(ObjectNode node, String prefix, Optional<Lsn> live, JsonNode published) {
         var position = live.or(() -> lsn(published));
         var end = live.flatMap(_ -> seen.server().position())
-                .or(() -> leader.flatMap(name -> lsn(said(name).path(POSITION))));
+                .or(() -> leader.flatMap(name -> lsn(memberKey(name).path(POSITION))));
         position.flatMap(at -> end.map(all -> all.bytesAheadOf(at)))
                 .ifPresentOrElse(bytes -> node.put(prefix + "lag", bytes), () -> node.put(prefix + "lag", "unknown"));
         node.put(prefix + "lsn", position.map(Lsn::toString).orElse("unknown"));

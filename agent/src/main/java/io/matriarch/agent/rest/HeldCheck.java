@@ -24,9 +24,9 @@ final class HeldCheck {
 
     /** The checks whose answer changes only with what {@link RoleChanges} compares. */
     private static final List<String> OF_ROLES = Stream.concat(
-                    ServiceMembers.ASKS_WHO_LEADS.stream(),
+                    ServiceMembers.PRIMARY_CHECKS.stream(),
                     Stream.of(
-                            ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER,
+                            ServiceMembers.POOLED_PRIMARY_CHECK,
                             "/replica",
                             "/read-only",
                             ServiceMembers.POOLED + "/replica",

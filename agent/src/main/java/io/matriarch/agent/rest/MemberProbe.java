@@ -22,9 +22,9 @@ public final class MemberProbe {
     private MemberProbe() {}
 
     /** Blocks for at most {@code patience} if the host does not answer, and a little longer if only its agent does not. */
-    public static MemberProbeResult of(AgentConfig own, Member member, Duration patience) {
+    public static MemberProbeResult of(AgentConfig own, Member member, Duration timeout) {
         var port = own.settings().restPort();
-        var handshake = TcpProbe.of(member.address(), List.of(port, port, port), patience);
+        var handshake = TcpProbe.of(member.address(), List.of(port, port, port), timeout);
         return handshake
                 .<MemberProbeResult>map(result -> switch (result) {
                     case HostProbe.Result.NO_ANSWER -> new MemberProbeResult.NoAnswer();

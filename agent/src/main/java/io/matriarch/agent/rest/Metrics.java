@@ -28,7 +28,7 @@ final class Metrics {
         labels.put("name", seen.name());
     }
 
-    static String of(Snapshot seen, Inquiry inquiry, boolean leader, boolean standbyLeader) {
+    static String of(Snapshot seen, Lookups lookups, boolean leader, boolean standbyLeader) {
         var server = seen.server();
         var running = seen.isRunning();
         var replica = seen.isReplica();
@@ -40,7 +40,7 @@ final class Metrics {
         metrics.gauge(
                 "postmaster_start_time",
                 "Epoch seconds since Postgres started, 0 if not known.",
-                seconds(inquiry.startedAt()));
+                seconds(lookups.startedAt()));
         metrics.gauge("master", "Value is 1 if this node is the leader, 0 otherwise.", leader);
         metrics.gauge("primary", "Value is 1 if this node is the leader, 0 otherwise.", leader);
         metrics.counter(
@@ -49,7 +49,7 @@ final class Metrics {
                 leader ? value(server.position().orElse(Lsn.ZERO)) : 0);
         metrics.gauge("standby_leader", "Value is 1 if this node is the standby_leader, 0 otherwise.", standbyLeader);
         metrics.gauge("replica", "Value is 1 if this node is a replica, 0 otherwise.", replica && !standbyLeader);
-        metrics.membership(seen, inquiry);
+        metrics.membership(seen, lookups);
         metrics.counter(
                 "xlog_received_location",
                 "Current location of the received Postgres transaction log, 0 if this node is not a replica.",
@@ -61,7 +61,7 @@ final class Metrics {
         metrics.gauge(
                 "xlog_replayed_timestamp",
                 "Current timestamp of the replayed transaction log, 0 if null.",
-                replica ? seconds(seen.replayedAt(inquiry.now())) : 0);
+                replica ? seconds(seen.replayedAt(lookups.now())) : 0);
         metrics.gauge(
                 "xlog_paused",
                 "Value is 1 if the Postgres xlog is paused, 0 otherwise.",
@@ -95,7 +95,7 @@ final class Metrics {
                 "is_paused",
                 "Value is 1 if auto failover is disabled, 0 otherwise.",
                 PatroniKeys.isPaused(seen.config()));
-        var certificates = inquiry.certificates();
+        var certificates = lookups.certificates();
         metrics.certificates("not_before", "became valid", certificates, ServedCertificate::notBefore);
         metrics.certificates("not_after", "expires", certificates, ServedCertificate::notAfter);
         server.supplies().space().ifPresent(metrics::disks);
@@ -135,8 +135,8 @@ final class Metrics {
         return all;
     }
 
-    private void membership(Snapshot seen, Inquiry inquiry) {
-        var synchronous = seen.isSynchronous(inquiry);
+    private void membership(Snapshot seen, Lookups lookups) {
+        var synchronous = seen.isSynchronous(lookups);
         gauge("sync_standby", "Value is 1 if this node is a sync standby replica, 0 otherwise.", synchronous);
         gauge("quorum_standby", "The same as patroni_sync_standby.", synchronous);
         gauge("failsafe_mode_enabled", "Always 1: failsafe mode needs no configuration.", true);
@@ -147,7 +147,7 @@ final class Metrics {
                 "The tag failover_priority; 0 if this node is never promoted.",
                 tags.path("nofailover").asBoolean()
                         ? 0
-                        : tags.path("failover_priority").asInt(PatroniTags.USUAL_PRIORITY));
+                        : tags.path("failover_priority").asInt(PatroniTags.DEFAULT_PRIORITY));
     }
 
     private static int number(ServerState state) {

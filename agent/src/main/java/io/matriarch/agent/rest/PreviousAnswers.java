@@ -80,7 +80,7 @@ record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
                 && seen.isRunning()
                 && seen.server().isWritable() == passed("/primary")
                 && seen.leader().isEmpty()
-                && seen.authorityUntilNanos().isEmpty();
+                && seen.writeDeadlineNanos().isEmpty();
         return !awaitsLease;
     }
 

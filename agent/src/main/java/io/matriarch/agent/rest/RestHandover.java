@@ -42,7 +42,7 @@ public final class RestHandover {
     private static final List<String> CHECKS = List.of(
             "/primary",
             "/leader",
-            ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER,
+            ServiceMembers.POOLED_PRIMARY_CHECK,
             "/",
             "/master",
             "/read-write",
@@ -82,7 +82,7 @@ public final class RestHandover {
         var address = new InetSocketAddress(
                 InetAddress.ofLiteral(config.address().value()),
                 config.settings().restPort());
-        var ofServices = config.settings().around().services().stream()
+        var ofServices = config.settings().sidecars().services().stream()
                 .map(ServiceSpec::check)
                 .flatMap(check -> Stream.of(check, ServiceMembers.POOLED + check));
         var tags = PatroniKeys.tags(config).properties().stream()

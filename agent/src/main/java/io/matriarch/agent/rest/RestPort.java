@@ -23,23 +23,23 @@ public final class RestPort implements AutoCloseable {
 
     private final Opening opening;
     private final Pause pause;
-    private final Consumer<Optional<String>> trouble;
+    private final Consumer<Optional<String>> onProblem;
     private volatile @Nullable RestServer server;
     private boolean closed;
 
-    private RestPort(Opening opening, Pause pause, Consumer<Optional<String>> trouble) {
+    private RestPort(Opening opening, Pause pause, Consumer<Optional<String>> onProblem) {
         this.opening = opening;
         this.pause = pause;
-        this.trouble = trouble;
+        this.onProblem = onProblem;
     }
 
     /**
      * Opens it now, or in the background.
      *
-     * @param trouble gets the reason while the port cannot be bound, and an empty value once it is
+     * @param onProblem gets the reason while the port cannot be bound, and an empty value once it is
      */
-    public static RestPort open(Opening opening, Pause pause, Consumer<Optional<String>> trouble) {
-        var port = new RestPort(opening, pause, trouble);
+    public static RestPort open(Opening opening, Pause pause, Consumer<Optional<String>> onProblem) {
+        var port = new RestPort(opening, pause, onProblem);
         port.reopen();
         return port;
     }
@@ -48,7 +48,7 @@ public final class RestPort implements AutoCloseable {
     public synchronized void reopen() {
         closeServer();
         if (!isDone()) {
-            Thread.ofVirtual().name("rest port").start(this::tryOn);
+            Thread.ofVirtual().name("rest port").start(this::keepTrying);
         }
     }
 
@@ -60,7 +60,7 @@ public final class RestPort implements AutoCloseable {
         }
     }
 
-    private void tryOn() {
+    private void keepTrying() {
         try {
             do {
                 pause.pause(BETWEEN_TRIES);
@@ -76,10 +76,10 @@ public final class RestPort implements AutoCloseable {
         }
         try {
             server = opening.open();
-            trouble.accept(Optional.empty());
+            onProblem.accept(Optional.empty());
             return true;
         } catch (IOException taken) {
-            trouble.accept(Optional.of(String.valueOf(taken.getMessage())));
+            onProblem.accept(Optional.of(String.valueOf(taken.getMessage())));
             return false;
         }
     }

@@ -95,7 +95,7 @@ public final class RestServer implements AutoCloseable {
      */
     public static RestServer start(
             InetSocketAddress wanted, Https tls, Supplier<Optional<Snapshot>> snapshots,
-            Inquiry inquiry,
+            Lookups lookups,
             Ticker ticker)
             throws IOException {
         var https = Optional.of(tls).filter(Https::isServed);
@@ -103,7 +103,7 @@ public final class RestServer implements AutoCloseable {
         var rest = ahead.isPresent() ? ahead.get() : bound(wanted, https);
         rest.snapshots = snapshots;
         rest.held = Optional.of(new HeldCheck(rest.roleChanges, new ServiceUse(ticker)));
-        rest.answers = question -> rest.answer(question, snapshots, inquiry, ticker);
+        rest.answers = question -> rest.answer(question, snapshots, lookups, ticker);
         if (ahead.isPresent()) {
             https.ifPresent(own -> rest.listener.ifPresent(open -> open.continueWith(own)));
             BOUND_AHEAD.set(null);
@@ -186,8 +186,8 @@ public final class RestServer implements AutoCloseable {
         return true;
     }
 
-    private Answer answer(Question question, Supplier<Optional<Snapshot>> snapshots, Inquiry inquiry, Ticker ticker) {
-        if (question.path().equals(ServiceMembers.ASKS_WHETHER_CLIENTS_ARE_HELD)) {
+    private Answer answer(Question question, Supplier<Optional<Snapshot>> snapshots, Lookups lookups, Ticker ticker) {
+        if (question.path().equals(ServiceMembers.POOLED_SUCCESSOR_CHECK)) {
             return Optional.ofNullable(question.query().get("epoch"))
                     .filter(number -> number.matches("[1-9]\\d{0,17}"))
                     .flatMap(number -> takesClients.apply(new Epoch(Long.parseLong(number))))
@@ -203,11 +203,11 @@ public final class RestServer implements AutoCloseable {
         }
         return before.to(question.path(), question.query(), ticker.nanos())
                 .or(() -> seen.map(snapshot -> Answers.of(
-                        question.path(), question.query(), snapshot, inquiry, ticker.nanos(), question.withBody())))
+                        question.path(), question.query(), snapshot, lookups, ticker.nanos(), question.withBody())))
                 .map(answer -> answer.status() == Answer.OK
                                 && seen.flatMap(snapshot -> question.primaries()
                                                 .filter(count ->
-                                                        Answers.lagsBehindLivePrimary(snapshot, count, inquiry)))
+                                                        Answers.lagsBehindLivePrimary(snapshot, count, lookups)))
                                         .isPresent()
                         ? Answer.text(Answer.NOT_FOUND, "")
                         : answer)
@@ -220,7 +220,7 @@ public final class RestServer implements AutoCloseable {
         return this;
     }
 
-    /** Answers {@link ServiceMembers#ASKS_WHETHER_CLIENTS_ARE_HELD} from now on, and returns this server. */
+    /** Answers {@link ServiceMembers#POOLED_SUCCESSOR_CHECK} from now on, and returns this server. */
     public RestServer confirming(Function<Epoch, Optional<Boolean>> takesClientsIn) {
         takesClients = takesClientsIn;
         return this;

@@ -12,7 +12,7 @@ final class RoleChanges {
 
     /** Call it after {@code seen} has become what requests are answered from. */
     synchronized void consider(Snapshot seen) {
-        var at = seen.beatNanos();
+        var at = seen.lastStepNanos();
         var now = List.<Object>of(
                 seen.isLeaderAt(at),
                 seen.isStandbyLeaderAt(at),

@@ -19,25 +19,25 @@ import java.util.Optional;
  * The agent's state from which the REST port answers. Times are monotonic nanoseconds.
  *
  * @param report the last one
- * @param authorityUntilNanos until when the server may accept writes
+ * @param writeDeadlineNanos until when the server may accept writes
  * @param failsafe whether it accepts writes although its lease has expired, because other members extend its write
  *     deadline
  * @param serverAway whether the server has ended or starts, and may be back in a moment
- * @param ledNanos when it last accepted writes as primary, unless another member has replaced it
+ * @param lastPrimaryNanos when it last accepted writes as primary, unless another member has replaced it
  * @param leader the primary or standby leader, as far as this agent knows
- * @param beatNanos when the agent's loop last took a step
+ * @param lastStepNanos when the agent's loop last took a step
  * @param history the timeline history in Patroni's format, as far as it is known
  * @param etcdSeenEpochSeconds when a write to etcd last succeeded; 0 if none has
  */
 public record Snapshot(
         AgentReport report,
         AgentConfig config,
-        Optional<Long> authorityUntilNanos,
+        Optional<Long> writeDeadlineNanos,
         boolean failsafe,
         boolean serverAway,
-        Optional<Long> ledNanos,
+        Optional<Long> lastPrimaryNanos,
         Optional<InstanceId> leader,
-        long beatNanos,
+        long lastStepNanos,
         JsonNode history,
         long etcdSeenEpochSeconds) {
 
@@ -54,13 +54,13 @@ public record Snapshot(
     /** Only a writable server whose write deadline has not passed counts as primary. */
     boolean isLeaderAt(long now) {
         return server().isWritable()
-                && authorityUntilNanos.filter(until -> now - until < 0).isPresent();
+                && writeDeadlineNanos.filter(until -> now - until < 0).isPresent();
     }
 
     /** Whether it is a standby leader with a valid lease. */
     boolean isStandbyLeaderAt(long now) {
         return PatroniWords.isStandbyLeader(report(), config())
-                && authorityUntilNanos.filter(until -> now - until < 0).isPresent();
+                && writeDeadlineNanos.filter(until -> now - until < 0).isPresent();
     }
 
     /**
@@ -70,7 +70,7 @@ public record Snapshot(
      */
     boolean poolsForLeaderAt(long now) {
         return isLeaderAt(now)
-                || ledNanos.filter(last -> now - last < LONGEST_BETWEEN_LEADERS.toNanos())
+                || lastPrimaryNanos.filter(last -> now - last < LONGEST_BETWEEN_LEADERS.toNanos())
                         .isPresent();
     }
 
@@ -80,10 +80,10 @@ public record Snapshot(
     }
 
     /** Whether it is in the synchronous standby set in quorum mode, and streams from the primary. */
-    boolean isSynchronous(Inquiry inquiry) {
+    boolean isSynchronous(Lookups lookups) {
         return isStreaming()
                 && Member.of(config.instance(), config.members())
-                        .filter(self -> counts(self, inquiry))
+                        .filter(self -> isInSyncSet(self, lookups))
                         .isPresent()
                 && leader.flatMap(id -> Member.of(id, config.members()))
                         .map(Member::address)
@@ -91,21 +91,21 @@ public record Snapshot(
     }
 
     /** Under remote_apply, a standby that has just become synchronous may not have replayed the earlier commits, and one without etcd may have been dropped. */
-    boolean passesSync(Inquiry inquiry) {
-        return isSynchronous(inquiry)
+    boolean passesSync(Lookups lookups) {
+        return isSynchronous(lookups)
                 && (!SynchronousReads.arePromised(config.settings())
-                        || inquiry.synchronous()
-                                .filter(_ -> inquiry.hasLeader())
+                        || lookups.synchronous()
+                                .filter(_ -> lookups.hasLeader())
                                 .filter(record -> record.inForce().stream()
                                         .allMatch(set -> set.standbys().contains(config.instance())))
                                 .isPresent());
     }
 
     /** Whether {@code member} is a synchronous standby: by the key {@code sync}, or else by its tags. */
-    boolean counts(Member member, Inquiry inquiry) {
+    boolean isInSyncSet(Member member, Lookups lookups) {
         return config.settings().rpoBytes() == 0
-                && config.settings().inside().upstream().isEmpty()
-                && inquiry.synchronous()
+                && config.settings().databaseSettings().upstream().isEmpty()
+                && lookups.synchronous()
                         .map(record -> record.current().standbys().contains(member.instance()))
                         .orElseGet(() ->
                                 !member.patroni().nosync() && member.delay().isEmpty());
@@ -131,7 +131,7 @@ public record Snapshot(
         var limit = config.settings().value(NamedSetting.REPLICA_MAX_LAG).filter(Duration::isPositive);
         if (limit.isEmpty()
                 || !isReplica()
-                || config.settings().inside().upstream().isPresent()) {
+                || config.settings().databaseSettings().upstream().isPresent()) {
             return false;
         }
         return server().supplies()

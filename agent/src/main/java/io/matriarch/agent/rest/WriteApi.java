@@ -59,19 +59,19 @@ public final class WriteApi {
             Optional<String> client) {}
 
     private final Supplier<Optional<Snapshot>> snapshots;
-    private final Inquiry inquiry;
+    private final Lookups lookups;
     private final Orchestrator orchestrator;
     private final Ticker ticker;
     private final Pause pause;
 
     public WriteApi(
             Supplier<Optional<Snapshot>> snapshots,
-            Inquiry inquiry,
+            Lookups lookups,
             Orchestrator orchestrator,
             Ticker ticker,
             Pause pause) {
         this.snapshots = snapshots;
-        this.inquiry = inquiry;
+        this.lookups = lookups;
         this.orchestrator = orchestrator;
         this.ticker = ticker;
         this.pause = pause;
@@ -188,7 +188,7 @@ public final class WriteApi {
     private Answer onceShown(String key, String text, boolean present, Answer answer) {
         await(
                 FOR_KEYS,
-                () -> Optional.ofNullable(inquiry.inEtcd(List.of(key)).get(key))
+                () -> Optional.ofNullable(lookups.inEtcd(List.of(key)).get(key))
                         .filter(value -> value.contains(text) == present));
         return answer;
     }

@@ -120,7 +120,7 @@ final class WriteRequests {
     private Optional<Boolean> isPrimary(String role) {
         return switch (role) {
             case "primary", "master" -> Optional.of(true);
-            case "standby_leader" -> config.settings().inside().upstream().map(_ -> true);
+            case "standby_leader" -> config.settings().databaseSettings().upstream().map(_ -> true);
             case "replica" -> Optional.of(false);
             default -> Optional.empty();
         };

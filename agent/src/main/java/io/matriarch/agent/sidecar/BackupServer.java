@@ -12,10 +12,10 @@ final class BackupServer {
     private BackupServer() {}
 
     /** Absent unless backups are taken from a standby. With the replication password in its key, a rotation replaces that too. */
-    static Optional<Sidecar> of(Situation situation) {
-        var config = situation.config();
+    static Optional<Sidecar> of(SidecarFacts facts) {
+        var config = facts.config();
         var port = config.settings()
-                .around()
+                .sidecars()
                 .backups()
                 .flatMap(backups -> backups.options().standbyPort());
         var key = config.backupSecrets().map(secrets -> secrets.byName().get(BackupSecrets.SERVER_KEY));

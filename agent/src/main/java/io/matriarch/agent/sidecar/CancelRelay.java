@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Sends each cancel request that HAProxy hands over to all members. HAProxy does not know which one has the session, and the others ignore
  * the request.
  */
-record CancelRelay(Path directory, OsAccount account, Supplier<Situation> situation, BooleanSupplier poolersArePeers) {
+record CancelRelay(Path directory, OsAccount account, Supplier<SidecarFacts> situation, BooleanSupplier poolersArePeers) {
 
     /** In the directory of the instance. */
     static final String SOCKET = "cancel.sock";

@@ -37,19 +37,19 @@ final class ClientWatch {
      *
      * @param isHeld by the name of a pooler, whether its clients wait for a server on purpose
      */
-    record Sources(Supplier<Situation> situation, Supplier<AdmittedNetworks> admitted, Predicate<String> isHeld) {}
+    record Sources(Supplier<SidecarFacts> situation, Supplier<AdmittedNetworks> admitted, Predicate<String> isHeld) {}
 
     private final Path directory;
     private final Waiting waiting;
-    private final Troubles troubles;
+    private final Conditions conditions;
     private final Sources sources;
     private Deadline refusalShown;
     private volatile Optional<ClientsReport.Connected> connected = Optional.empty();
 
-    ClientWatch(Path directory, Waiting waiting, Troubles troubles, Sources sources) {
+    ClientWatch(Path directory, Waiting waiting, Conditions conditions, Sources sources) {
         this.directory = directory;
         this.waiting = waiting;
-        this.troubles = troubles;
+        this.conditions = conditions;
         this.sources = sources;
         refusalShown = waiting.deadline(Duration.ZERO);
     }
@@ -66,15 +66,15 @@ final class ClientWatch {
             while (true) {
                 var now = sources.situation().get();
                 try {
-                    connected = look(now, toMember, toPrimary);
+                    connected = count(now, toMember, toPrimary);
                 } catch (IOException | RuntimeException failure) {
                     connected = Optional.empty();
                     LOG.warn("cannot count the clients of the sidecars", failure);
                 }
                 if (refusalShown.hasPassed()) {
-                    troubles.report(SUBJECT, Optional.empty());
+                    conditions.report(SUBJECT, Optional.empty());
                 }
-                var hasSessions = now.config().settings().around().pooler().filter(spec -> spec.hasSessionPools());
+                var hasSessions = now.config().settings().sidecars().pooler().filter(spec -> spec.hasSessionPools());
                 waiting.pause().pause(hasSessions.isPresent() ? WITH_SESSIONS : WITHOUT_SESSIONS);
             }
         } catch (InterruptedException ended) {
@@ -82,9 +82,9 @@ final class ClientWatch {
         }
     }
 
-    private Optional<ClientsReport.Connected> look(Situation now, PoolWatch toMember, PoolWatch toPrimary)
+    private Optional<ClientsReport.Connected> count(SidecarFacts now, PoolWatch toMember, PoolWatch toPrimary)
             throws IOException {
-        var pooler = now.config().settings().around().pooler();
+        var pooler = now.config().settings().sidecars().pooler();
         if (pooler.isEmpty()) {
             return Optional.of(new ClientsReport.Connected(0, 0, 0, outsiders(now)));
         }
@@ -102,7 +102,7 @@ final class ClientWatch {
                 (int) sessions, clients(primary.get()), clients(own.get()), outsiders(now)));
     }
 
-    private Optional<List<SortedMap<String, String>>> pools(Situation now, PoolWatch watch, String name, int port) {
+    private Optional<List<SortedMap<String, String>>> pools(SidecarFacts now, PoolWatch watch, String name, int port) {
         var pools = watch.pools(directory.resolve(name).resolve(Pgbouncer.socket(port)));
         if (!now.config().keepsHandsOff()) {
             var refuses = PoolLimits.of(now.config().settings())
@@ -117,7 +117,7 @@ final class ClientWatch {
 
     private void report(SortedMap<String, String> pool) {
         refusalShown = waiting.deadline(REFUSAL_SHOWN);
-        troubles.tell(
+        conditions.set(
                 Condition.Code.SERVICE_FAILING,
                 SUBJECT,
                 Optional.of(
@@ -134,9 +134,9 @@ final class ClientWatch {
     }
 
     /** The kernel's table also has the sessions of HAProxy's former workers. */
-    private List<String> outsiders(Situation now) throws IOException {
+    private List<String> outsiders(SidecarFacts now) throws IOException {
         var settings = now.config().settings();
-        if (settings.around().balancer().isEmpty()
+        if (settings.sidecars().balancer().isEmpty()
                 || settings.declared(NamedSetting.SERVICES_FOLLOW_RULES).isPresent()) {
             return List.of();
         }

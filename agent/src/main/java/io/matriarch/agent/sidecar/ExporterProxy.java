@@ -71,7 +71,7 @@ final class ExporterProxy implements AutoCloseable {
 
     /** Opens the exporter's declared port while a hidden one runs, and closes it when none is wanted. Returns why it cannot be opened. */
     Optional<String> consider(AgentConfig config, boolean isWanted) {
-        var outer = config.settings().around().metrics().flatMap(MetricsSpec::postgresPort);
+        var outer = config.settings().sidecars().metrics().flatMap(MetricsSpec::postgresPort);
         if (!isWanted || outer.isEmpty()) {
             port.close();
             return Optional.empty();

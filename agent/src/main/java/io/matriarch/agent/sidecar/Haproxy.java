@@ -12,7 +12,7 @@ import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
-import io.matriarch.service.AtVirtualAddress;
+import io.matriarch.service.VirtualIpServices;
 import io.matriarch.service.ServiceMembers;
 import io.matriarch.service.ServiceMembers.Participant;
 import java.net.Inet6Address;
@@ -66,44 +66,44 @@ final class Haproxy {
 
     private static final String PRIMARIES_HEADER = " hdr " + ServiceMembers.PRIMARIES_UP + " %%[nbsrv(%s)]";
 
-    private final Situation situation;
+    private final SidecarFacts facts;
     private final BalancerSpec balancer;
     private final boolean quietFilter;
     private final AdmittedNetworks admitted;
     private final List<String> lines = new ArrayList<>();
 
-    private Haproxy(Situation situation, BalancerSpec balancer, boolean quietFilter, AdmittedNetworks admitted) {
+    private Haproxy(SidecarFacts facts, BalancerSpec balancer, boolean quietFilter, AdmittedNetworks admitted) {
         this.admitted = admitted;
-        this.situation = situation;
+        this.facts = facts;
         this.balancer = balancer;
         this.quietFilter = quietFilter;
     }
 
     /** Absent where the cluster wants none. */
-    static Optional<Sidecar> of(Situation situation, boolean quietFilter, AdmittedNetworks admitted) {
-        return situation
+    static Optional<Sidecar> of(SidecarFacts facts, boolean quietFilter, AdmittedNetworks admitted) {
+        return facts
                 .config()
                 .settings()
-                .around()
+                .sidecars()
                 .balancer()
-                .map(balancer -> of(situation, balancer, quietFilter, admitted));
+                .map(balancer -> of(facts, balancer, quietFilter, admitted));
     }
 
     private static Sidecar of(
-            Situation situation, BalancerSpec balancer, boolean quietFilter, AdmittedNetworks admitted) {
+            SidecarFacts facts, BalancerSpec balancer, boolean quietFilter, AdmittedNetworks admitted) {
         var files = new TreeMap<String, String>();
-        var configuration = new Haproxy(situation, balancer, quietFilter, admitted).configuration();
-        var roots = https(situation).map(TlsConfig::trustedPem);
+        var configuration = new Haproxy(facts, balancer, quietFilter, admitted).configuration();
+        var roots = https(facts).map(TlsConfig::trustedPem);
         roots.ifPresent(pem -> files.put(ROOTS, pem));
         // A process that has loaded this configuration shows the description.
         var description = "configuration %08x".formatted((configuration + roots.orElse("")).hashCode());
         files.put("haproxy.cfg", configuration + "\nglobal\n    description " + description + "\n");
-        files.put(STATE_FILE, statesAtFirst(situation));
+        files.put(STATE_FILE, statesAtFirst(facts));
         files.put(WORKERS_MAP, "old maybe\n");
         files.put(
                 FALLBACK_MAP,
-                services(situation).stream()
-                        .map(service -> name(situation, service) + " " + NO_FALLBACK + "\n")
+                services(facts).stream()
+                        .map(service -> name(facts, service) + " " + NO_FALLBACK + "\n")
                         .collect(Collectors.joining()));
         return new Sidecar(
                 NAME,
@@ -111,17 +111,17 @@ final class Haproxy {
                 List.of("haproxy", "-W", "-S", "unix@%s,mode,600".formatted(MASTER_SOCKET), "-f", "haproxy.cfg"),
                 files,
                 List.of("haproxy", "-c", "-f", "haproxy.cfg"),
-                new Reload.Dialogue(
+                new Reload.MasterWorker(
                         ADMIN_SOCKET,
                         MASTER_SOCKET,
-                        destinations(situation),
+                        destinations(facts),
                         "show servers state",
                         STATE_FILE,
                         "USR2",
                         new Proof("show info", "description: " + description)),
                 Optional.of(Probe.http(
-                        situation.config().address().value(), balancer.statsPort(), "/metrics?scope=global")),
-                orders(situation));
+                        facts.config().address().value(), balancer.statsPort(), "/metrics?scope=global")),
+                orders(facts));
     }
 
     /**
@@ -129,45 +129,45 @@ final class Haproxy {
      * and those of a replica service from the new one. Later checks override them. A standby cluster gets none, because
      * its leader accepts no writes.
      */
-    static List<String> orders(Situation situation) {
-        if (situation.config().settings().inside().upstream().isPresent()) {
+    static List<String> orders(SidecarFacts facts) {
+        if (facts.config().settings().databaseSettings().upstream().isPresent()) {
             return List.of();
         }
-        return situation.leader().stream()
-                .flatMap(leader -> services(situation).stream().flatMap(service -> orders(situation, service, leader)))
+        return facts.leader().stream()
+                .flatMap(leader -> services(facts).stream().flatMap(service -> orders(facts, service, leader)))
                 .toList();
     }
 
-    private static Stream<String> orders(Situation situation, ServiceSpec service, InstanceId leader) {
-        if (ServiceMembers.isForReplicasAlone(service)) {
+    private static Stream<String> orders(SidecarFacts facts, ServiceSpec service, InstanceId leader) {
+        if (ServiceMembers.isReplicaOnly(service)) {
             // Also for a primary that is no longer a member, because the running process still has that server.
-            return Stream.of(order(situation, service, leader, "down"));
+            return Stream.of(order(facts, service, leader, "down"));
         }
-        if (!ServiceMembers.ASKS_WHO_LEADS.contains(service.check())) {
+        if (!ServiceMembers.PRIMARY_CHECKS.contains(service.check())) {
             return Stream.empty();
         }
-        var others = leaderPort(situation, service).isPresent() ? "stopping" : "down";
-        return ServiceMembers.of(service, situation.config().members(), situation.leader()).stream()
+        var others = leaderPort(facts, service).isPresent() ? "stopping" : "down";
+        return ServiceMembers.of(service, facts.config().members(), facts.leader()).stream()
                 .map(participant -> participant.member().instance())
-                .map(member -> order(situation, service, member, member.equals(leader) ? "up" : others));
+                .map(member -> order(facts, service, member, member.equals(leader) ? "up" : others));
     }
 
-    private static String order(Situation situation, ServiceSpec service, InstanceId member, String health) {
-        return "set server %s/%s health %s".formatted(name(situation, service), member, health);
+    private static String order(SidecarFacts facts, ServiceSpec service, InstanceId member, String health) {
+        return "set server %s/%s health %s".formatted(name(facts, service), member, health);
     }
 
     /** Where the role of a server matters, it starts as down instead of getting clients before its first check. */
-    private static String statesAtFirst(Situation situation) {
-        var config = situation.config();
-        return ServerStates.of(services(situation).stream()
-                .filter(service -> ServiceMembers.ASKS_WHO_LEADS.contains(service.check())
-                        || ServiceMembers.isForReplicasAlone(service))
-                .flatMap(service -> ServiceMembers.of(service, config.members(), situation.leader()).stream()
+    private static String statesAtFirst(SidecarFacts facts) {
+        var config = facts.config();
+        return ServerStates.of(services(facts).stream()
+                .filter(service -> ServiceMembers.PRIMARY_CHECKS.contains(service.check())
+                        || ServiceMembers.isReplicaOnly(service))
+                .flatMap(service -> ServiceMembers.of(service, config.members(), facts.leader()).stream()
                         .map(participant -> ServerStates.down(
-                                name(situation, service),
+                                name(facts, service),
                                 participant.member().instance().value(),
                                 participant.member().address().value(),
-                                port(situation, service),
+                                port(facts, service),
                                 config.settings().restPort(),
                                 participant.weight()))));
     }
@@ -176,23 +176,23 @@ final class Haproxy {
      * Sets the address and ports of each server. The server state file has the ports too, and overrides the
      * configuration.
      */
-    private static List<String> destinations(Situation situation) {
-        var config = situation.config();
+    private static List<String> destinations(SidecarFacts facts) {
+        var config = facts.config();
         var destinations = new ArrayList<String>();
-        for (var service : services(situation)) {
-            for (var participant : ServiceMembers.of(service, config.members(), situation.leader())) {
+        for (var service : services(facts)) {
+            for (var participant : ServiceMembers.of(service, config.members(), facts.leader())) {
                 var member = participant.member();
-                var server = "set server %s/%s ".formatted(name(situation, service), member.instance());
-                destinations.add(server + "addr %s port %d".formatted(member.address(), port(situation, service)));
+                var server = "set server %s/%s ".formatted(name(facts, service), member.instance());
+                destinations.add(server + "addr %s port %d".formatted(member.address(), port(facts, service)));
                 destinations.add(server + "check-port " + config.settings().restPort());
             }
         }
         return destinations;
     }
 
-    static List<ServiceSpec> services(Situation situation) {
-        var settings = situation.config().settings();
-        return Stream.concat(settings.around().services().stream(), AtVirtualAddress.of(settings).stream())
+    static List<ServiceSpec> services(SidecarFacts facts) {
+        var settings = facts.config().settings();
+        return Stream.concat(settings.sidecars().services().stream(), VirtualIpServices.of(settings).stream())
                 .toList();
     }
 
@@ -200,24 +200,24 @@ final class Haproxy {
      * The port of the poolers that lead to the primary, if the service ends there. Their sessions survive a change of
      * primary.
      */
-    static Optional<Integer> leaderPort(Situation situation, ServiceSpec service) {
-        return situation
+    static Optional<Integer> leaderPort(SidecarFacts facts, ServiceSpec service) {
+        return facts
                 .config()
                 .settings()
-                .around()
+                .sidecars()
                 .pooler()
                 .filter(pooler -> pooler.port() == service.destinationPort()
-                        && ServiceMembers.ASKS_WHO_LEADS.contains(service.check()))
+                        && ServiceMembers.PRIMARY_CHECKS.contains(service.check()))
                 .map(PoolerSpec::leaderPort);
     }
 
     /** Where the service ends on each member. */
-    static int port(Situation situation, ServiceSpec service) {
-        return leaderPort(situation, service).orElse(service.destinationPort());
+    static int port(SidecarFacts facts, ServiceSpec service) {
+        return leaderPort(facts, service).orElse(service.destinationPort());
     }
 
-    static String name(Situation situation, ServiceSpec service) {
-        return "%s-%s".formatted(situation.config().instance().cluster(), service.suffix());
+    static String name(SidecarFacts facts, ServiceSpec service) {
+        return "%s-%s".formatted(facts.config().instance().cluster(), service.suffix());
     }
 
     private String configuration() {
@@ -252,11 +252,11 @@ final class Haproxy {
                 "srvtcpka-cnt 8",
                 // For the answer of an agent that may be slow; a lost host fails the connection within one interval.
                 "timeout check %dms"
-                        .formatted(Timings.of(situation.config().settings())
+                        .formatted(Timings.of(facts.config().settings())
                                 .tolerance()
                                 .toMillis()));
         statistics();
-        services(situation).forEach(this::service);
+        services(facts).forEach(this::service);
         section(
                 "backend " + CANCEL,
                 "mode tcp",
@@ -280,7 +280,7 @@ final class Haproxy {
 
     /** It has no login, so it changes nothing; the admin socket does. */
     private void statistics() {
-        var own = situation.config().address();
+        var own = facts.config().address();
         section(
                 "listen stats",
                 "bind " + endpoint(own.value(), balancer.statsPort()),
@@ -292,11 +292,11 @@ final class Haproxy {
     }
 
     private void service(ServiceSpec service) {
-        var config = situation.config();
-        var primaries = primaryServiceFor(situation, service);
-        var staysOn = keepsSessionsOn404(situation, service);
+        var config = facts.config();
+        var primaries = primaryServiceFor(facts, service);
+        var staysOn = keepsSessionsOn404(facts, service);
         section(
-                "listen " + name(situation, service),
+                "listen " + name(facts, service),
                 "bind " + endpoint(service.address().orElse(config.address().value()), service.port())
                         + (service.address().isPresent() ? ELSEWHERE : ""),
                 "mode tcp",
@@ -322,7 +322,7 @@ final class Haproxy {
                     "use_backend %1$s if { req.payload(4,4) -m bin %2$08x } { nbsrv(%1$s) gt 0 }"
                             .formatted(CANCEL, CancelRelay.REQUEST_CODE));
         }
-        https(situation).ifPresent(_ -> awaitAgent());
+        https(facts).ifPresent(_ -> awaitAgent());
         body(
                 "http-check send-state",
                 "http-check send meth OPTIONS uri " + check(service) + holdHeaders(service)
@@ -331,7 +331,7 @@ final class Haproxy {
                 "default-server " + serverOptions(service));
         if (service.address().isEmpty()) {
             config.settings()
-                    .around()
+                    .sidecars()
                     .virtualAddress()
                     .map(shared -> endpoint(shared.address().value(), service.port()))
                     .ifPresent(shared -> lines.add("    bind " + shared + ELSEWHERE));
@@ -339,17 +339,17 @@ final class Haproxy {
         if (staysOn) {
             lines.add("    http-check disable-on-404");
         }
-        if (!ServiceMembers.ASKS_WHO_LEADS.contains(service.check())) {
+        if (!ServiceMembers.PRIMARY_CHECKS.contains(service.check())) {
             // Another server can take the client, and a lost host sends no reset.
             lines.add("    timeout connect 500ms");
         }
-        for (var participant : ServiceMembers.of(service, config.members(), situation.leader())) {
+        for (var participant : ServiceMembers.of(service, config.members(), facts.leader())) {
             lines.add("    " + server(service, participant));
         }
         // A session that stays on this host's pooler outlives the reboot of the primary's host.
-        leaderPort(situation, service)
+        leaderPort(facts, service)
                 .filter(_ -> config.settings()
-                        .around()
+                        .sidecars()
                         .pooler()
                         .filter(PoolerSpec::hasTransactionPools)
                         .isPresent())
@@ -365,33 +365,33 @@ final class Haproxy {
         }
     }
 
-    static boolean keepsSessionsOn404(Situation situation, ServiceSpec service) {
-        return isPooled(situation, service)
-                || primaryServiceFor(situation, service).isPresent();
+    static boolean keepsSessionsOn404(SidecarFacts facts, ServiceSpec service) {
+        return isPooled(facts, service)
+                || primaryServiceFor(facts, service).isPresent();
     }
 
     /** Present if a lagging standby may leave that service to the primary: the service that shows whether the primary is up. */
-    private static Optional<String> primaryServiceFor(Situation situation, ServiceSpec service) {
-        var config = situation.config();
+    private static Optional<String> primaryServiceFor(SidecarFacts facts, ServiceSpec service) {
+        var config = facts.config();
         var isLimited = service.check().equals("/read-only")
                 && config.settings()
                         .value(NamedSetting.REPLICA_MAX_LAG)
                         .filter(Duration::isPositive)
                         .isPresent()
-                && ServiceMembers.of(service, config.members(), situation.leader()).stream()
+                && ServiceMembers.of(service, config.members(), facts.leader()).stream()
                         .anyMatch(participant -> participant.weight() > 0
-                                && situation
+                                && facts
                                         .leader()
                                         .equals(Optional.of(participant.member().instance())));
-        return services(situation).stream()
-                .filter(other -> isLimited && ServiceMembers.ASKS_WHO_LEADS.contains(other.check()))
+        return services(facts).stream()
+                .filter(other -> isLimited && ServiceMembers.PRIMARY_CHECKS.contains(other.check()))
                 .findFirst()
-                .map(other -> name(situation, other));
+                .map(other -> name(facts, other));
     }
 
     /** The members are let in too: their agents probe the port, and they could reach the servers directly. */
     private void allowOnly(ServiceSpec service, List<String> networks) {
-        var members = situation.config().members().stream()
+        var members = facts.config().members().stream()
                 .map(member -> member.address().value());
         // One to a line, because HAProxy takes only 64 words.
         Stream.of(networks.stream(), members, service.address().stream())
@@ -417,7 +417,7 @@ final class Haproxy {
 
     /** Whether every primary passes its check. */
     static boolean hasFallback(ServiceSpec service) {
-        return ServiceMembers.ASKS_WHO_LEADS.contains(service.check())
+        return ServiceMembers.PRIMARY_CHECKS.contains(service.check())
                 || List.of("/read-only", "/health").contains(service.check());
     }
 
@@ -434,16 +434,16 @@ final class Haproxy {
      */
     private String holdHeaders(ServiceSpec service) {
         var wait = " hdr Prefer wait="
-                + Timings.of(situation.config().settings()).tolerance().toSeconds() / 2;
-        if (service.options().isPresent() || leaderPort(situation, service).isPresent()) {
-            return ServiceMembers.ASKS_WHO_LEADS.contains(service.check()) ? wait : "";
+                + Timings.of(facts.config().settings()).tolerance().toSeconds() / 2;
+        if (service.options().isPresent() || leaderPort(facts, service).isPresent()) {
+            return ServiceMembers.PRIMARY_CHECKS.contains(service.check()) ? wait : "";
         }
         return wait + " hdr X-Old-Workers %[str(old),map(" + WORKERS_MAP + ")]";
     }
 
     /** Present where some member is checked over HTTPS. */
-    private static Optional<TlsConfig> https(Situation situation) {
-        return situation.config().tls().filter(tls -> !tls.https().isEmpty());
+    private static Optional<TlsConfig> https(SidecarFacts facts) {
+        return facts.config().tls().filter(tls -> !tls.https().isEmpty());
     }
 
     /**
@@ -452,7 +452,7 @@ final class Haproxy {
      */
     private void awaitAgent() {
         body(
-                "http-check connect port " + situation.config().settings().restPort(),
+                "http-check connect port " + facts.config().settings().restPort(),
                 "http-check send meth OPTIONS uri /liveness",
                 "http-check expect status 200-599",
                 "http-check connect default");
@@ -460,38 +460,38 @@ final class Haproxy {
 
     /** Whether a cancel request, which is a connection of its own, could be sent to another member than its session. */
     private boolean hasSessionsOnSeveralMembers(ServiceSpec service) {
-        return isPooled(situation, service)
-                || (service.destinationPort() == situation.config().settings().port()
-                        && !ServiceMembers.ASKS_WHO_LEADS.contains(service.check()));
+        return isPooled(facts, service)
+                || (service.destinationPort() == facts.config().settings().port()
+                        && !ServiceMembers.PRIMARY_CHECKS.contains(service.check()));
     }
 
     /** Every address at which a session that came in on {@code servicePort} can be. */
-    static List<InetSocketAddress> serversBehind(Situation situation, int servicePort) {
-        return services(situation).stream()
+    static List<InetSocketAddress> serversBehind(SidecarFacts facts, int servicePort) {
+        return services(facts).stream()
                 .filter(service -> service.port() == servicePort)
-                .flatMap(service -> situation.config().members().stream()
-                        .map(member -> new InetSocketAddress(member.address().value(), port(situation, service))))
+                .flatMap(service -> facts.config().members().stream()
+                        .map(member -> new InetSocketAddress(member.address().value(), port(facts, service))))
                 .distinct()
                 .toList();
     }
 
     /** Whether the service ends at poolers, whose sessions can stay while their server is away. */
-    static boolean isPooled(Situation situation, ServiceSpec service) {
-        return situation
+    static boolean isPooled(SidecarFacts facts, ServiceSpec service) {
+        return facts
                 .config()
                 .settings()
-                .around()
+                .sidecars()
                 .pooler()
                 .filter(pooler -> pooler.port() == service.destinationPort())
                 .isPresent();
     }
 
     private String check(ServiceSpec service) {
-        if (!isPooled(situation, service)) {
+        if (!isPooled(facts, service)) {
             return service.check();
         }
-        return leaderPort(situation, service).isPresent()
-                ? ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER
+        return leaderPort(facts, service).isPresent()
+                ? ServiceMembers.POOLED_PRIMARY_CHECK
                 : ServiceMembers.POOLED + service.check();
     }
 
@@ -502,7 +502,7 @@ final class Haproxy {
     }
 
     private Duration checkInterval() {
-        var wanted = situation.config().settings().rto().dividedBy(CHECKS_WITHIN_RTO);
+        var wanted = facts.config().settings().rto().dividedBy(CHECKS_WITHIN_RTO);
         return wanted.compareTo(SHORTEST_INTERVAL) < 0
                 ? SHORTEST_INTERVAL
                 : wanted.compareTo(LONGEST_INTERVAL) > 0 ? LONGEST_INTERVAL : wanted;
@@ -519,9 +519,9 @@ final class Haproxy {
         return "server %s %s check port %d%s weight %d%s"
                 .formatted(
                         member.instance(),
-                        endpoint(member.address().value(), port(situation, service)),
-                        situation.config().settings().restPort(),
-                        https(situation)
+                        endpoint(member.address().value(), port(facts, service)),
+                        facts.config().settings().restPort(),
+                        https(facts)
                                 .filter(tls -> tls.https().contains(member.instance()))
                                 .map(_ -> " check-ssl verify required ca-file %s verifyhost %s"
                                         .formatted(ROOTS, member.instance()))

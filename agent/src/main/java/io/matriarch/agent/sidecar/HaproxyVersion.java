@@ -17,7 +17,7 @@ record HaproxyVersion(int major, int minor) {
     static Optional<HaproxyVersion> installed(ProgramRunner commands) {
         return ProgramPath.find("haproxy")
                 .map(program -> commands.run(List.of(program, "-v"), TIMEOUT))
-                .flatMap(ran -> ran instanceof ProgramRunner.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
+                .flatMap(ran -> ran instanceof ProgramRunner.Result.Exited exited ? parse(exited.output()) : Optional.empty());
     }
 
     static Optional<HaproxyVersion> parse(String output) {

@@ -1,11 +1,11 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.postgres.internal.server.ProgramRunner.Ran;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner.Result;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.sidecar.AddressClaim.Stay;
+import io.matriarch.agent.sidecar.VirtualIpLease.Lifetime;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.spec.VirtualIpSpec;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,9 +23,9 @@ import java.util.stream.Stream;
  * @param prefix put before each command, to become root or to enter a network namespace
  * @param own the host's own address, whose interface gets the virtual IP
  */
-public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddress own) {
+public record HostAddress(List<String> prefix, VirtualIpSpec spec, NodeAddress own) {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Pattern INTERFACE = Pattern.compile("^\\d+: ([^ ]+) ");
 
     /**
@@ -43,7 +43,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     }
 
     /** On this host. The database's OS user needs sudo for it. */
-    public static HostAddress of(VirtualAddressSpec spec, NodeAddress own) {
+    public static HostAddress of(VirtualIpSpec spec, NodeAddress own) {
         var root = "root".equals(System.getProperty("user.name"));
         return new HostAddress(root ? List.of() : List.of("sudo", "-n"), spec, own);
     }
@@ -52,7 +52,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     HostAddress located() {
         return findInterface()
                 .map(device -> new HostAddress(
-                        prefix, new VirtualAddressSpec(spec.address(), spec.prefixLength(), Optional.of(device)), own))
+                        prefix, new VirtualIpSpec(spec.address(), spec.prefixLength(), Optional.of(device)), own))
                 .orElse(this);
     }
 
@@ -67,11 +67,11 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     }
 
     /** Adds the address, or renews its lifetime. */
-    Kept keep(Stay stay, Ticker ticker) {
+    Kept keep(Lifetime stay, Ticker ticker) {
         var seconds = String.valueOf(stay.lifetime().toSeconds());
         var device = findInterface();
         if (device.isEmpty()) {
-            return new Kept.Failed(complaint(showOwn()).orElse("no network interface has the address " + own));
+            return new Kept.Failed(failure(showOwn()).orElse("no network interface has the address " + own));
         }
         String latest;
         try {
@@ -88,10 +88,10 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
                                         List.of("valid_lft", seconds, "preferred_lft", seconds))
                                 .flatMap(List::stream)
                                 .toList(),
-                        PATIENCE);
-        return ran instanceof Ran.Exited exited && exited.code() == TOO_LATE
+                        TIMEOUT);
+        return ran instanceof Result.Exited exited && exited.code() == TOO_LATE
                 ? new Kept.TooLate()
-                : complaint(ran).<Kept>map(Kept.Failed::new).orElseGet(Kept.There::new);
+                : failure(ran).<Kept>map(Kept.Failed::new).orElseGet(Kept.There::new);
     }
 
     /** In hundredths of a second. Its clock is read first: a pause between the two makes the answer earlier, never later. */
@@ -105,7 +105,7 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
     Optional<String> announce() {
         return findInterface()
                 .filter(device -> !device.equals("lo"))
-                .flatMap(device -> complaint(run(
+                .flatMap(device -> failure(run(
                         "arping",
                         "-U",
                         "-c",
@@ -123,14 +123,14 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
             return dropFrom(spec.networkInterface().get());
         }
         var shown = showOwn();
-        return shown instanceof Ran.TimedOut
-                ? complaint(shown)
+        return shown instanceof Result.TimedOut
+                ? failure(shown)
                 : interfaceIn(shown).flatMap(this::dropFrom);
     }
 
     private Optional<String> dropFrom(String device) {
         return mayBeOn(device)
-                ? complaint(run("ip", "address", "del", spec.withPrefix(), "dev", device))
+                ? failure(run("ip", "address", "del", spec.withPrefix(), "dev", device))
                 : Optional.empty();
     }
 
@@ -144,35 +144,35 @@ public record HostAddress(List<String> prefix, VirtualAddressSpec spec, NodeAddr
                 device,
                 "to",
                 spec.address().value());
-        return ran instanceof Ran.TimedOut
-                || (ran instanceof Ran.Exited seen && !seen.output().isBlank());
+        return ran instanceof Result.TimedOut
+                || (ran instanceof Result.Exited seen && !seen.output().isBlank());
     }
 
     private Optional<String> findInterface() {
         return spec.networkInterface().or(() -> interfaceIn(showOwn()));
     }
 
-    private static Optional<String> interfaceIn(Ran shown) {
-        var match = INTERFACE.matcher(shown instanceof Ran.Exited seen ? seen.output() : "");
+    private static Optional<String> interfaceIn(Result shown) {
+        var match = INTERFACE.matcher(shown instanceof Result.Exited seen ? seen.output() : "");
         return match.find() ? Optional.of(match.group(1)) : Optional.empty();
     }
 
-    private Ran showOwn() {
+    private Result showOwn() {
         return run("ip", "-o", "address", "show", "to", own.value());
     }
 
-    private Ran run(String... words) {
+    private Result run(String... words) {
         return new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
-                .run(Stream.concat(prefix.stream(), Stream.of(words)).toList(), PATIENCE);
+                .run(Stream.concat(prefix.stream(), Stream.of(words)).toList(), TIMEOUT);
     }
 
-    private static Optional<String> complaint(Ran ran) {
+    private static Optional<String> failure(Result ran) {
         return switch (ran) {
-            case Ran.Exited exited when exited.succeeded() -> Optional.empty();
-            case Ran.Exited exited ->
+            case Result.Exited exited when exited.succeeded() -> Optional.empty();
+            case Result.Exited exited ->
                 Optional.of(exited.errors().isBlank() ? "exit code " + exited.code() : exited.errors());
-            case Ran.TimedOut(var program) -> Optional.of(program + " timed out");
-            case Ran.NotStarted(var why) -> Optional.of(why);
+            case Result.TimedOut(var program) -> Optional.of(program + " timed out");
+            case Result.NotStarted(var why) -> Optional.of(why);
         };
     }
 }

@@ -119,7 +119,7 @@ final class LostClients {
                 conditions.add("(client_addr = '%s' AND client_port = %d)".formatted(host, peer.getPort()));
             }
         }
-        var pooler = config.settings().around().pooler();
+        var pooler = config.settings().sidecars().pooler();
         if (pooler.isPresent()) {
             conditions.addAll(inPooler(Pgbouncer.OWN, pooler.get().port(), lost));
             conditions.addAll(inPooler(Pgbouncer.OF_LEADER, pooler.get().leaderPort(), lost));
@@ -151,7 +151,7 @@ final class LostClients {
                                 row.getOrDefault("addr", ""), Integer.parseInt(row.getOrDefault("port", "0")))));
         if (clients.stream().anyMatch(row -> row.containsKey("id"))) {
             LOG.warn("disconnecting {} unreachable clients of {}", clients.size(), name);
-            console.tell(
+            console.execute(
                     clients.stream().map(row -> "KILL_CLIENT " + row.get("id")).toList());
             return List.of();
         }

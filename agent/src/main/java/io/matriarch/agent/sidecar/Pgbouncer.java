@@ -58,39 +58,39 @@ final class Pgbouncer {
     /** Members of these roles may see PostgreSQL's statistics, and so also its pooler's. */
     private static final List<RoleName> WATCHERS = List.of(new RoleName("pg_monitor"), new RoleName("dbrole_admin"));
 
-    private final Situation situation;
+    private final SidecarFacts facts;
     private final PoolerSpec pooler;
     private final PoolLimits limits;
     private final HostAccess access;
 
-    private Pgbouncer(Situation situation, PoolerSpec pooler, HostAccess access) {
+    private Pgbouncer(SidecarFacts facts, PoolerSpec pooler, HostAccess access) {
         this.access = access;
-        this.situation = situation;
+        this.facts = facts;
         this.pooler = pooler;
-        this.limits = new PoolLimits(situation.config().settings(), pooler);
+        this.limits = new PoolLimits(facts.config().settings(), pooler);
     }
 
     /** For the newest version; see {@link PoolerReload#forVersion}. None where the cluster wants none. */
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // what Detour.follow returns
-    static List<Sidecar> of(Situation situation, Optional<InstanceId> detour, HostAccess access) {
-        return situation
+    static List<Sidecar> of(SidecarFacts facts, Optional<InstanceId> detour, HostAccess access) {
+        return facts
                 .config()
                 .settings()
-                .around()
+                .sidecars()
                 .pooler()
-                .map(spec -> new Pgbouncer(situation, spec, access))
+                .map(spec -> new Pgbouncer(facts, spec, access))
                 .map(both -> List.of(
                         both.toOwnServer(), detour.map(both::toSuccessor).orElseGet(both::toLeader)))
                 .orElse(List.of());
     }
 
     /** The pooler to which this host passes the primary's clients; empty on the primary itself. */
-    static Optional<InetSocketAddress> ofRemotePrimary(Situation situation) {
-        var config = situation.config();
-        var pooler = config.settings().around().pooler();
+    static Optional<InetSocketAddress> ofRemotePrimary(SidecarFacts facts) {
+        var config = facts.config();
+        var pooler = config.settings().sidecars().pooler();
         if (pooler.isPresent()) {
             for (var member : config.members()) {
-                if (situation.leader().equals(Optional.of(member.instance()))
+                if (facts.leader().equals(Optional.of(member.instance()))
                         && !member.instance().equals(config.instance())) {
                     return Optional.of(new InetSocketAddress(
                             member.address().value(), pooler.get().leaderPort()));
@@ -107,19 +107,19 @@ final class Pgbouncer {
 
     /** While the server is away, clients wait instead of being refused: a crashed server is back within a second. */
     private Sidecar toOwnServer() {
-        var self = Optional.of(situation.config().instance());
-        var isWithdrawn = Member.statusIn(situation.config()).isPresent();
+        var self = Optional.of(facts.config().instance());
+        var isWithdrawn = Member.statusIn(facts.config()).isPresent();
         // The clients of an offline or a delayed member do not belong on the primary.
         var mayForward = Member.of(
-                        situation.config().instance(), situation.config().members())
-                .filter(Member::mayLead)
+                        facts.config().instance(), facts.config().members())
+                .filter(Member::mayBePromoted)
                 .isPresent();
-        var server = situation.leader().filter(_ -> isWithdrawn && mayForward).or(() -> self);
+        var server = facts.leader().filter(_ -> isWithdrawn && mayForward).or(() -> self);
         return sidecar(
                 OWN,
                 pooler.port(),
                 server,
-                hold(situation.serverAway().orElse(false) || (isWithdrawn && server.equals(self))));
+                hold(facts.serverAway().orElse(false) || (isWithdrawn && server.equals(self))));
     }
 
     private static List<String> hold(boolean waits) {
@@ -128,27 +128,27 @@ final class Pgbouncer {
 
     /** While the local primary stops, all of its clients wait, also those that come through other hosts' poolers. */
     private Sidecar toLeader() {
-        var self = Optional.of(situation.config().instance());
-        var waits = situation.betweenLeaders()
-                && situation.leader().equals(self)
-                && situation.otherSite().isEmpty();
-        return sidecar(OF_LEADER, pooler.leaderPort(), situation.leader(), hold(waits));
+        var self = Optional.of(facts.config().instance());
+        var waits = facts.betweenPrimaries()
+                && facts.leader().equals(self)
+                && facts.otherSite().isEmpty();
+        return sidecar(OF_LEADER, pooler.leaderPort(), facts.leader(), hold(waits));
     }
 
     private Sidecar toSuccessor(InstanceId successor) {
-        var order = successor.equals(situation.config().instance()) ? Sidecar.HOLD : RESUME;
+        var order = successor.equals(facts.config().instance()) ? Sidecar.HOLD : RESUME;
         return sidecar(OF_LEADER, pooler.leaderPort(), Optional.of(successor), List.of(order));
     }
 
     private Sidecar sidecar(String name, int port, Optional<InstanceId> server, List<String> orders) {
-        var config = situation.config();
+        var config = facts.config();
         var files = new TreeMap<String, String>();
         var tls = new PoolerTls(config, pooler, home());
         files.putAll(tls.files());
-        var site = situation.otherSite().filter(_ -> name.equals(OF_LEADER));
+        var site = facts.otherSite().filter(_ -> name.equals(OF_LEADER));
         var hop = site.isPresent()
-                ? Hop.OTHER_SITE
-                : server.equals(Optional.of(config.instance())) ? Hop.SERVER : Hop.MEMBER;
+                ? PoolerTarget.OTHER_SITE
+                : server.equals(Optional.of(config.instance())) ? PoolerTarget.SERVER : PoolerTarget.MEMBER;
         var settings = settings(port);
         settings.putAll(hop.settings(limits));
         settings.putAll(site.isPresent() ? tls.towardsOtherSite() : tls.settings(server));
@@ -156,7 +156,7 @@ final class Pgbouncer {
                 .or(() -> server.flatMap(member -> connection(member, port)));
         files.put(CONFIGURATION, configuration(connection, hop, settings) + peers(port));
         files.put("users.txt", users());
-        var leads = name.equals(OF_LEADER) || situation.leader().equals(Optional.of(config.instance()));
+        var leads = name.equals(OF_LEADER) || facts.leader().equals(Optional.of(config.instance()));
         files.put("hba.conf", accessRules(leads, hop));
         return new Sidecar(
                 name,
@@ -169,10 +169,10 @@ final class Pgbouncer {
                 orders);
     }
 
-    private String accessRules(boolean leads, Hop hop) {
-        var config = situation.config();
+    private String accessRules(boolean leads, PoolerTarget hop) {
+        var config = facts.config();
         return PoolerHba.isInForce(config.settings())
-                ? access.file(config, leads, hop != Hop.SERVER)
+                ? access.file(config, leads, hop != PoolerTarget.SERVER)
                 : AccessRules.ofPooler(config, pooler.access().orElse(AccessSpec.NONE), leads, PoolerConsole.USER);
     }
 
@@ -181,7 +181,7 @@ final class Pgbouncer {
      * member.
      */
     private Optional<String> connection(InstanceId server, int poolerPort) {
-        var config = situation.config();
+        var config = facts.config();
         if (server.equals(config.instance())) {
             return Optional.of(
                     connection(home().sockets().toString(), config.settings().port()));
@@ -193,7 +193,7 @@ final class Pgbouncer {
     }
 
     private Home home() {
-        var config = situation.config();
+        var config = facts.config();
         return Home.below(Path.of(config.baseDirectory()), config.instance(), List.of());
     }
 
@@ -201,7 +201,7 @@ final class Pgbouncer {
         return "host=%s port=%d".formatted(quoted(host), port);
     }
 
-    private String configuration(Optional<String> connection, Hop hop, Map<String, String> settings) {
+    private String configuration(Optional<String> connection, PoolerTarget hop, Map<String, String> settings) {
         var lines = new ArrayList<String>();
         lines.add("; Written by Matriarch; changes made here are lost.");
         lines.add(DATABASES);
@@ -218,7 +218,7 @@ final class Pgbouncer {
 
     /** Peers pass cancel requests on to each other, also the encrypted ones that HAProxy cannot hand to {@link CancelRelay}. */
     private String peers(int port) {
-        var config = situation.config();
+        var config = facts.config();
         if (config.members().stream().anyMatch(member -> member.instance().seq() >= MAX_PEER_ID)) {
             return "";
         }
@@ -271,7 +271,7 @@ final class Pgbouncer {
 
     private SortedMap<String, String> settings(int port) {
         var settings = new TreeMap<String, String>();
-        var config = situation.config();
+        var config = facts.config();
         settings.put("listen_addr", listenAddresses());
         settings.put("listen_port", String.valueOf(port));
         // At the virtual IP HAProxy has that port, also when PgBouncer listens on all addresses.
@@ -281,7 +281,7 @@ final class Pgbouncer {
         settings.put("auth_type", "hba");
         settings.put("auth_hba_file", "hba.conf");
         settings.put("auth_file", "users.txt");
-        if (!config.settings().askers().isEmpty()) {
+        if (!config.settings().poolerAuthUsers().isEmpty()) {
             settings.put("auth_query", PasswordLookup.QUERY);
         }
         settings.put(
@@ -318,16 +318,16 @@ final class Pgbouncer {
 
     /** The addresses on which the local PostgreSQL listens too. */
     private String listenAddresses() {
-        var config = situation.config();
+        var config = facts.config();
         return config.settings()
-                .around()
+                .sidecars()
                 .listenAddresses(
                         config.address(),
                         config.members().stream().map(Member::address).toList());
     }
 
     private Stream<String> names(Predicate<RoleSpec> filter) {
-        return situation.config().settings().roles().stream()
+        return facts.config().settings().roles().stream()
                 .filter(filter)
                 .map(role -> role.name().value())
                 .filter(PoolerSpec::canBeNamed);
@@ -338,12 +338,12 @@ final class Pgbouncer {
      * have the same.
      */
     private String users() {
-        var passwords = new TreeMap<>(situation.config().rolePasswords());
+        var passwords = new TreeMap<>(facts.config().rolePasswords());
         passwords
                 .keySet()
                 .retainAll(Stream.concat(
                                 pooler.users().stream().map(PooledUser::name),
-                                situation.config().settings().askers().values().stream())
+                                facts.config().settings().poolerAuthUsers().values().stream())
                         .toList());
         passwords.remove(new RoleName(PoolerConsole.USER));
         var lines = new ArrayList<>(List.of(entry(PoolerConsole.USER) + " \"\""));

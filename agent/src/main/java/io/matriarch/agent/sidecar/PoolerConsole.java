@@ -37,7 +37,7 @@ final class PoolerConsole {
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolerConsole.class);
     private static final int PROTOCOL_3 = 3 << 16;
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
     /**
      * PAUSE answers when all transactions have ended, but is in force before that. So one long transaction blocks no
@@ -64,7 +64,7 @@ final class PoolerConsole {
      * @param commands of which only the last may be {@code PAUSE}
      * @throws SocketTimeoutException if it is unknown whether all have taken effect
      */
-    void tell(List<String> commands) throws IOException {
+    void execute(List<String> commands) throws IOException {
         try (var channel = connect()) {
             for (var command : commands) {
                 if (command.equals(Sidecar.HOLD)) {
@@ -296,7 +296,7 @@ final class PoolerConsole {
 
     private boolean pause() {
         try {
-            waiting.pause().pause(BETWEEN_LOOKS);
+            waiting.pause().pause(POLL_INTERVAL);
             return true;
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
@@ -314,7 +314,7 @@ final class PoolerConsole {
             // An interrupted thread cannot connect.
             var interrupted = Thread.interrupted();
             try {
-                tell(commands);
+                execute(commands);
             } finally {
                 if (interrupted) {
                     Thread.currentThread().interrupt();

@@ -25,7 +25,7 @@ public final class PoolerExporter implements AutoCloseable {
 
     private final Path instance;
     private final Waiting waiting;
-    private final Troubles troubles;
+    private final Conditions conditions;
     private final MetricsPort port = new MetricsPort(this::metrics);
     private final PoolerTotals totals = new PoolerTotals();
     private volatile Optional<PoolerSpec> poolers = Optional.empty();
@@ -34,26 +34,26 @@ public final class PoolerExporter implements AutoCloseable {
     private long addedNanos;
 
     /** @param instance the directory of the instance, in which each sidecar has one of its own */
-    public PoolerExporter(Path instance, Waiting waiting, Troubles troubles) {
+    public PoolerExporter(Path instance, Waiting waiting, Conditions conditions) {
         this.instance = instance;
         this.waiting = waiting;
-        this.troubles = troubles;
+        this.conditions = conditions;
         this.nextTry = waiting.deadline(Duration.ZERO);
     }
 
     /** Applies that configuration. For one thread. */
     public void consider(AgentConfig config) {
-        var around = config.settings().around();
+        var around = config.settings().sidecars();
         var wanted = around.metrics()
                 .flatMap(MetricsSpec::poolerPort)
                 .filter(_ -> around.pooler().isPresent() && !PostgresExporter.usesPgExporter(config));
         poolers = around.pooler();
         if (wanted.isEmpty()) {
             port.close();
-            troubles.tell(Condition.Code.MONITORING, NAME, Optional.empty());
+            conditions.set(Condition.Code.MONITORING, NAME, Optional.empty());
         } else if (nextTry.hasPassed()) {
             var trouble = port.open(config.address(), wanted.get());
-            troubles.tell(Condition.Code.MONITORING, NAME, trouble);
+            conditions.set(Condition.Code.MONITORING, NAME, trouble);
             nextTry = waiting.deadline(trouble.isEmpty() ? Duration.ZERO : BETWEEN_TRIES);
         }
     }

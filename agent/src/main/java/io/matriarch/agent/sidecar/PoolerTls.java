@@ -1,7 +1,7 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.internal.access.PoolerHba;
-import io.matriarch.agent.postgres.Certificate;
+import io.matriarch.agent.postgres.SelfSignedCertificate;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.TlsConfig;
@@ -40,7 +40,7 @@ record PoolerTls(AgentConfig config, PoolerSpec pooler, Home home) {
         var settings = new TreeMap<String, String>();
         var clients = towardsClients();
         if (clients != Encryption.DISABLED) {
-            var selfSigned = Certificate.Pair.of(home);
+            var selfSigned = SelfSignedCertificate.Pair.of(home);
             var isIssued = issued().isPresent();
             settings.put("client_tls_sslmode", clients == Encryption.REQUIRED ? "require" : "allow");
             settings.put(

@@ -54,7 +54,7 @@ final class PostgresExporter {
     static List<String> collectorsOf(String name, ProgramRunner commands) {
         return ProgramPath.find(name).stream()
                 .map(program -> commands.run(List.of(program, "--help"), HELP_TIMEOUT))
-                .map(ran -> ran instanceof ProgramRunner.Ran.Exited exited ? exited.output() + exited.errors() : "")
+                .map(ran -> ran instanceof ProgramRunner.Result.Exited exited ? exited.output() + exited.errors() : "")
                 .flatMap(help -> COLLECTOR.matcher(help).results())
                 .map(found -> found.group(1))
                 .toList();
@@ -65,10 +65,10 @@ final class PostgresExporter {
      *
      * @param collectors see {@link #collectorsOf}
      */
-    static Optional<Sidecar> of(Situation situation, List<String> collectors) {
-        var config = situation.config();
+    static Optional<Sidecar> of(SidecarFacts facts, List<String> collectors) {
+        var config = facts.config();
         return config.settings()
-                .around()
+                .sidecars()
                 .metrics()
                 .flatMap(MetricsSpec::postgresPort)
                 .map(port -> usesPgExporter(config)
@@ -84,15 +84,15 @@ final class PostgresExporter {
     }
 
     /** pg_exporter reads only one PgBouncer, so it gets the one through which the services reach this host's server. */
-    static Optional<Sidecar> ofPooler(Situation situation) {
-        var config = situation.config();
+    static Optional<Sidecar> ofPooler(SidecarFacts facts) {
+        var config = facts.config();
         var settings = config.settings();
-        var port = settings.around().metrics().flatMap(MetricsSpec::poolerPort);
-        var pooler = settings.around().pooler();
+        var port = settings.sidecars().metrics().flatMap(MetricsSpec::poolerPort);
+        var pooler = settings.sidecars().pooler();
         if (!usesPgExporter(config) || port.isEmpty() || pooler.isEmpty()) {
             return Optional.empty();
         }
-        var leads = situation.leader().equals(Optional.of(config.instance()));
+        var leads = facts.leader().equals(Optional.of(config.instance()));
         var url = "postgresql://%s@/pgbouncer?%s"
                 .formatted(
                         PoolerConsole.USER,

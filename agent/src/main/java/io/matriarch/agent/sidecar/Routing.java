@@ -33,7 +33,7 @@ final class Routing {
     static final Duration FAST_ROUND = Duration.ofMillis(250);
 
     /** After a longer gap this agent or HAProxy has stalled, and a server may have been healthy meanwhile. */
-    private static final Duration LONGEST_GAP = Upkeep.BETWEEN_PROBES.multipliedBy(3);
+    private static final Duration LONGEST_GAP = SidecarState.BETWEEN_PROBES.multipliedBy(3);
 
     /** Holds {@link #primary} for the next agent, because HAProxy and its sessions outlive this one. */
     private static final String PRIMARY_FILE = "primary";
@@ -46,7 +46,7 @@ final class Routing {
     private final Map<InstanceId, Long> replacedNanos = new LinkedHashMap<>();
     private final Set<String> answeredHandshake = new ConcurrentSkipListSet<>();
 
-    private volatile Optional<Situation> situation = Optional.empty();
+    private volatile Optional<SidecarFacts> facts = Optional.empty();
 
     /** The primary for which sessions were last ended; if no agent has saved one, the first that this agent knew. */
     private volatile Optional<InstanceId> primary = Optional.empty();
@@ -67,11 +67,11 @@ final class Routing {
         this.formerPrimary = formerPrimary;
     }
 
-    void consider(Situation now) {
-        if (situation.isEmpty()) {
+    void consider(SidecarFacts now) {
+        if (facts.isEmpty()) {
             primary = readPrimary().or(now::leader);
         }
-        situation = Optional.of(now);
+        facts = Optional.of(now);
     }
 
     /** The host of that primary answers no handshake, and its failover is decided. The next round ends its sessions. */
@@ -98,14 +98,14 @@ final class Routing {
     }
 
     boolean wantsFastRounds() {
-        var grace = RoutingRules.grace(situation.orElseThrow());
+        var grace = RoutingRules.grace(facts.orElseThrow());
         replacedNanos.values().removeIf(since -> ticker.nanos() - since > grace.toNanos());
         return !replacedNanos.isEmpty();
     }
 
     /** What a failed round has left undone, the next one does. */
     void round() throws IOException {
-        var now = situation.orElseThrow();
+        var now = facts.orElseThrow();
         var socket = home.resolve(Haproxy.ADMIN_SOCKET);
         var servers = RoutingRules.parse(now, HaproxySocket.ask(socket, "show stat -1 4 -1"));
         formerPrimary.noteSilentAgents(servers.stream()
@@ -164,7 +164,7 @@ final class Routing {
     }
 
     /** HAProxy's checks do not show which primary an agent knows, and their results can be seconds old. Answers count in the next round. */
-    private static void askAgents(Situation now, Set<InstanceId> informed) {
+    private static void askAgents(SidecarFacts now, Set<InstanceId> informed) {
         for (var member : now.config().members()) {
             if (!informed.contains(member.instance()) && !now.leader().equals(Optional.of(member.instance()))) {
                 Thread.startVirtualThread(() -> {
@@ -176,8 +176,8 @@ final class Routing {
         }
     }
 
-    private static boolean namesPrimary(Member member, Situation now) {
-        var response = AgentCheck.get(now.config(), member, ServiceMembers.ASKS_WHO_POOLS_FOR_THE_LEADER);
+    private static boolean namesPrimary(Member member, SidecarFacts now) {
+        var response = AgentCheck.get(now.config(), member, ServiceMembers.POOLED_PRIMARY_CHECK);
         return now.leader()
                 .filter(leader -> response.endsWith("\n" + leader.value()))
                 .isPresent();
@@ -200,7 +200,7 @@ final class Routing {
             if (now - suspicion.sinceNanos() >= grace.toNanos()) {
                 expired.add(server.id());
             }
-            if (unreachable && Upkeep.probeTime(now) != Upkeep.probeTime(roundNanos)) {
+            if (unreachable && SidecarState.probeTime(now) != SidecarState.probeTime(roundNanos)) {
                 Thread.startVirtualThread(() -> {
                     if (FormerPrimaryProbe.answers(server.address())) {
                         answeredHandshake.add(server.id());

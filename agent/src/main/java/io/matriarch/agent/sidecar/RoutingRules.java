@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param informed the members whose agents have named the present primary since
  */
 record RoutingRules(
-        Situation situation,
+        SidecarFacts situation,
         List<Server> servers,
         Set<String> expired,
         Set<InstanceId> replaced,
@@ -83,21 +83,21 @@ record RoutingRules(
     }
 
     /** As long as a decider waits for a silent agent: 20 s at the default {@code pg_rto}. */
-    static Duration grace(Situation situation) {
-        var settings = situation.config().settings();
+    static Duration grace(SidecarFacts facts) {
+        var settings = facts.config().settings();
         return settings.rto().minus(Timings.of(settings).promotion());
     }
 
-    static List<Server> parse(Situation situation, String statistics) {
+    static List<Server> parse(SidecarFacts facts, String statistics) {
         var rows = statistics
                 .lines()
                 .map(line -> line.split(",", CODE_COLUMN + 2))
                 .filter(row -> row.length > CODE_COLUMN)
                 .toList();
         var servers = new ArrayList<Server>();
-        for (var service : Haproxy.services(situation)) {
-            var backend = Haproxy.name(situation, service);
-            for (var member : situation.config().members()) {
+        for (var service : Haproxy.services(facts)) {
+            var backend = Haproxy.name(facts, service);
+            for (var member : facts.config().members()) {
                 var name = member.instance().value();
                 rows.stream()
                         .filter(row -> row[0].equals(backend) && row[1].equals(name))
@@ -105,9 +105,9 @@ record RoutingRules(
                                 backend + "/" + name,
                                 service,
                                 member.instance(),
-                                new InetSocketAddress(member.address().value(), Haproxy.port(situation, service)),
+                                new InetSocketAddress(member.address().value(), Haproxy.port(facts, service)),
                                 row[STATUS_COLUMN],
-                                check(situation, service, row),
+                                check(facts, service, row),
                                 row[WEIGHT_COLUMN].equals("0")
                                         ? Share.NONE
                                         : row[BACKUP_COLUMN].equals("1") ? Share.BACKUP : Share.ACTIVE)));
@@ -117,9 +117,9 @@ record RoutingRules(
     }
 
     /** HAProxy takes a pooler's 404 for a failure if its server is marked down already, as after a silence of its agent. */
-    private static String check(Situation situation, ServiceSpec service, String[] row) {
+    private static String check(SidecarFacts facts, ServiceSpec service, String[] row) {
         var check = row[CHECK_COLUMN].replace("* ", "");
-        return check.equals("L7STS") && row[CODE_COLUMN].equals("404") && Haproxy.keepsSessionsOn404(situation, service)
+        return check.equals("L7STS") && row[CODE_COLUMN].equals("404") && Haproxy.keepsSessionsOn404(facts, service)
                 ? "L7OKC"
                 : check;
     }
@@ -128,7 +128,7 @@ record RoutingRules(
     boolean hasWrongRole(Server server) {
         var service = server.service();
         return isPrimary(server)
-                ? ServiceMembers.isForReplicasAlone(service) && Haproxy.endsRefusedSessions(service)
+                ? ServiceMembers.isReplicaOnly(service) && Haproxy.endsRefusedSessions(service)
                 : isForPrimary(service) && !followsPrimary(service);
     }
 
@@ -158,9 +158,9 @@ record RoutingRules(
 
     /** The last known primary, unless its role is in doubt. In a hands-off pause, which precedes every release, others may change it. */
     Optional<InstanceId> fallback(ServiceSpec service) {
-        if (situation.betweenLeaders()
+        if (situation.betweenPrimaries()
                 || situation.config().keepsHandsOff()
-                || situation.config().settings().inside().upstream().isPresent()) {
+                || situation.config().settings().databaseSettings().upstream().isPresent()) {
             return Optional.empty();
         }
         return servers.stream()
@@ -174,7 +174,7 @@ record RoutingRules(
     /** By the suffix of each service, the members that get its new sessions. HAProxy uses only the first of its backups. */
     SortedMap<String, List<InstanceId>> targets() {
         var targets = new TreeMap<String, List<InstanceId>>();
-        for (var service : situation.config().settings().around().services()) {
+        for (var service : situation.config().settings().sidecars().services()) {
             var active = up(service, Share.ACTIVE).toList();
             targets.put(
                     service.suffix(),
@@ -202,7 +202,7 @@ record RoutingRules(
     }
 
     private static boolean isForPrimary(ServiceSpec service) {
-        return ServiceMembers.ASKS_WHO_LEADS.contains(service.check());
+        return ServiceMembers.PRIMARY_CHECKS.contains(service.check());
     }
 
     private boolean followsPrimary(ServiceSpec service) {

@@ -53,7 +53,7 @@ final class ServiceProbe {
 
     private Deadline nextLogin;
     private Deadline nextPools;
-    private int turn;
+    private int nextService;
 
     ServiceProbe(Path directory, Waiting waiting, boolean poolerShowsState, LostClients lostClients) {
         this.poolerShowsState = poolerShowsState;
@@ -65,7 +65,7 @@ final class ServiceProbe {
     }
 
     /** Until the thread is interrupted. */
-    void run(Supplier<Situation> situation, Troubles troubles) {
+    void run(Supplier<SidecarFacts> facts, Conditions conditions) {
         try {
             var problem = Optional.<String>empty();
             while (true) {
@@ -74,11 +74,11 @@ final class ServiceProbe {
                                 problem.isPresent() || lostClients.isUrgent()
                                         ? WHILE_REPORTED
                                         : LoginProbe.interval(
-                                                situation.get().config().settings()));
+                                                facts.get().config().settings()));
                 try {
-                    endLostClients(situation.get().config());
-                    problem = round(situation.get());
-                    troubles.tell(Condition.Code.SERVICE_FAILING, "the service probe", problem);
+                    endLostClients(facts.get().config());
+                    problem = round(facts.get());
+                    conditions.set(Condition.Code.SERVICE_FAILING, "the service probe", problem);
                 } catch (RuntimeException bug) {
                     LOG.error("the service probe has failed", bug);
                 }
@@ -98,10 +98,10 @@ final class ServiceProbe {
         }
     }
 
-    private Optional<String> round(Situation now) {
+    private Optional<String> round(SidecarFacts now) {
         var problems = new TreeMap<String, String>();
         var settings = now.config().settings();
-        if (settings.around().balancer().isPresent()
+        if (settings.sidecars().balancer().isPresent()
                 && now.leader().isPresent()
                 && !now.retired()
                 && !now.config().keepsHandsOff()) {
@@ -113,9 +113,9 @@ final class ServiceProbe {
         }
         var checksPools =
                 nextPools.hasPassed() || failing.containsKey(Pgbouncer.OWN) || failing.containsKey(Pgbouncer.OF_LEADER);
-        settings.around()
+        settings.sidecars()
                 .pooler()
-                .filter(_ -> checksPools && !now.betweenLeaders())
+                .filter(_ -> checksPools && !now.betweenPrimaries())
                 .ifPresent(pooler -> {
                     nextPools = waiting.deadline(BETWEEN_POOL_CHECKS);
                     examinePooler(Pgbouncer.OWN, pooler.port(), problems);
@@ -140,7 +140,7 @@ final class ServiceProbe {
         }
     }
 
-    private void examine(Situation now, Map<String, String> problems) throws IOException {
+    private void examine(SidecarFacts now, Map<String, String> problems) throws IOException {
         var config = now.config();
         var socket = directory.resolve("haproxy").resolve(Haproxy.ADMIN_SOCKET);
         ClientLimits.ofHaproxy(HaproxySocket.ask(socket, "show info"))
@@ -150,11 +150,11 @@ final class ServiceProbe {
                 .map(line -> line.split(",", STATUS_COLUMN + 2))
                 .filter(row -> row.length > STATUS_COLUMN)
                 .toList();
-        var services = config.settings().around().services();
+        var services = config.settings().sidecars().services();
         var logsIn = nextLogin.hasPassed();
         if (logsIn) {
             nextLogin = waiting.deadline(LoginProbe.interval(config.settings()));
-            turn = turn + 1 < services.size() ? turn + 1 : 0;
+            nextService = nextService + 1 < services.size() ? nextService + 1 : 0;
         }
         for (var service : services) {
             var name = Haproxy.name(now, service);
@@ -177,7 +177,7 @@ final class ServiceProbe {
             }
             if (up.isEmpty()) {
                 failedLogins.remove(name);
-            } else if (logsIn && (service.equals(services.get(turn)) || failedLogins.containsKey(name))) {
+            } else if (logsIn && (service.equals(services.get(nextService)) || failedLogins.containsKey(name))) {
                 logIn(config, service, up)
                         .ifPresentOrElse(why -> failedLogins.put(name, why), () -> failedLogins.remove(name));
             }
@@ -195,20 +195,20 @@ final class ServiceProbe {
             return Optional.of("its selector matches no member");
         }
         return Optional.of("no member passes its check " + service.check())
-                .filter(_ -> config.settings().inside().upstream().isEmpty()
-                        || !ServiceMembers.ASKS_WHO_LEADS.contains(service.check()));
+                .filter(_ -> config.settings().databaseSettings().upstream().isEmpty()
+                        || !ServiceMembers.PRIMARY_CHECKS.contains(service.check()));
     }
 
     private Optional<String> logIn(AgentConfig config, ServiceSpec service, List<String> up) {
         var settings = config.settings();
-        var pooler = settings.around().pooler().filter(spec -> spec.port() == service.destinationPort());
+        var pooler = settings.sidecars().pooler().filter(spec -> spec.port() == service.destinationPort());
         var user = pooler.isPresent()
                 ? Stream.concat(
                                 pooler.get().users().stream().map(PoolerSpec.PooledUser::name),
-                                settings.askers().values().stream())
+                                settings.poolerAuthUsers().values().stream())
                         .filter(name -> config.rolePasswords().containsKey(name))
                         .findFirst()
-                : Optional.of(settings.inside().replicationRole())
+                : Optional.of(settings.databaseSettings().replicationRole())
                         .filter(_ -> service.destinationPort() == settings.port());
         var address = localAddress(config, service);
         if (user.isEmpty() || address.isEmpty()) {
@@ -264,7 +264,7 @@ final class ServiceProbe {
 
     /** A paused database accepts logins, and answers no query. */
     private Optional<String> held(PoolerSpec pooler, ServiceSpec service) {
-        var socket = ServiceMembers.ASKS_WHO_LEADS.contains(service.check())
+        var socket = ServiceMembers.PRIMARY_CHECKS.contains(service.check())
                 ? directory.resolve(Pgbouncer.OF_LEADER).resolve(Pgbouncer.socket(pooler.leaderPort()))
                 : directory.resolve(Pgbouncer.OWN).resolve(Pgbouncer.socket(pooler.port()));
         var declared = pooler.databases().stream()

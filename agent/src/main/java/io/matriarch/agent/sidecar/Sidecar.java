@@ -79,7 +79,7 @@ public record Sidecar(
          * @param keptIn the file that the next worker loads; its lines for further servers are kept
          * @param served shows that the changed files are in force
          */
-        record Dialogue(
+        record MasterWorker(
                 String socket,
                 String master,
                 List<String> corrections,
@@ -89,7 +89,7 @@ public record Sidecar(
                 Proof served)
                 implements Reload {
 
-            public Dialogue {
+            public MasterWorker {
                 corrections = List.copyOf(corrections);
             }
         }
@@ -149,7 +149,7 @@ public record Sidecar(
         return List.copyOf(endpoints);
     }
 
-    Sidecar untold() {
+    Sidecar withoutOrders() {
         return withOrders(List.of());
     }
 
@@ -179,7 +179,7 @@ public record Sidecar(
     boolean reloads() {
         return switch (reload) {
             case Reload.Restart _ -> false;
-            case Reload.Signal _, Reload.Dialogue _, Reload.Console _ -> true;
+            case Reload.Signal _, Reload.MasterWorker _, Reload.Console _ -> true;
         };
     }
 

@@ -44,19 +44,19 @@ import java.util.stream.Stream;
  */
 final class SidecarProcess {
 
-    private static final Duration CHECK_PATIENCE = Duration.ofSeconds(10);
-    private static final Duration RELOAD_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SECOND_SIGTERM = Duration.ofMillis(200);
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
-    private static final int PROBE_PATIENCE_MILLIS = 2_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final int PROBE_TIMEOUT_MILLIS = 2_000;
     /** Below the directory of a sidecar: files that its program has yet to accept. */
     private static final String CANDIDATE = "next";
 
     /** In place of a fingerprint: the next agent has to reload the process, whichever configuration it wants. */
     private static final String RELOADING = "reloading";
 
-    private static final int LAST_WORDS = 300;
+    private static final int MAX_MESSAGE_LENGTH = 300;
     /** HAProxy also logs an alert when no server of a service is up, which is not its own failure. */
     private static final Pattern REASON =
             Pattern.compile("(alert|error|fatal)(?!.*no server available)", Pattern.CASE_INSENSITIVE);
@@ -98,19 +98,19 @@ final class SidecarProcess {
      * @return the fingerprint of the configuration that it runs with; empty when there is none
      */
     Optional<String> adopt() {
-        var found = noted();
+        var found = readProcessFile();
         if (found.isEmpty()) {
             end();
         }
         return found;
     }
 
-    private Optional<String> noted() {
+    private Optional<String> readProcessFile() {
         try {
-            var note = Files.readString(home.resolve("process")).strip().split(" ", -1);
-            process = Processes.alive(Long.parseLong(note[0]))
-                    .filter(stat -> stat.startedTicks() == Long.parseLong(note[1]));
-            return process.map(_ -> note[2]);
+            var writeProcessFile = Files.readString(home.resolve("process")).strip().split(" ", -1);
+            process = Processes.alive(Long.parseLong(writeProcessFile[0]))
+                    .filter(stat -> stat.startedTicks() == Long.parseLong(writeProcessFile[1]));
+            return process.map(_ -> writeProcessFile[2]);
         } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
             return Optional.empty();
         }
@@ -123,7 +123,7 @@ final class SidecarProcess {
     /** Runs {@code then} when the current process exits. False if there is none, or the host has no thread to spare. */
     boolean watchExit(Runnable then) {
         try {
-            process.ifPresent(running -> ProcessExit.watch(running, waiting, Upkeep.RETRY, then));
+            process.ifPresent(running -> ProcessExit.watch(running, waiting, SidecarState.RETRY, then));
             return process.isPresent();
         } catch (OutOfMemoryError noThread) {
             return false;
@@ -147,9 +147,9 @@ final class SidecarProcess {
             for (var file : files.entrySet()) {
                 write(candidate.resolve(file.getKey()), file.getValue());
             }
-            var complaint = complaint(sidecar, candidate);
-            if (complaint.isPresent()) {
-                return complaint;
+            var rejection = rejection(sidecar, candidate);
+            if (rejection.isPresent()) {
+                return rejection;
             }
         }
         for (var file : files.entrySet()) {
@@ -206,12 +206,12 @@ final class SidecarProcess {
         return PoolerReload.forVersion(running, new PoolerReload(sidecar, answers.getLast()).files(answers.get(1)));
     }
 
-    private Optional<String> complaint(Sidecar sidecar, Path candidate) {
-        return switch (new ProgramRunner(account, candidate).run(found(sidecar.check()), CHECK_PATIENCE)) {
-            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> Optional.empty();
-            case ProgramRunner.Ran.Exited exited -> Optional.of(reason(exited.errors() + "\n" + exited.output()));
-            case ProgramRunner.Ran.TimedOut _ -> Optional.of("the configuration check timed out");
-            case ProgramRunner.Ran.NotStarted notStarted -> Optional.of(notStarted.why());
+    private Optional<String> rejection(Sidecar sidecar, Path candidate) {
+        return switch (new ProgramRunner(account, candidate).run(found(sidecar.check()), CHECK_TIMEOUT)) {
+            case ProgramRunner.Result.Exited exited when exited.succeeded() -> Optional.empty();
+            case ProgramRunner.Result.Exited exited -> Optional.of(reason(exited.errors() + "\n" + exited.output()));
+            case ProgramRunner.Result.TimedOut _ -> Optional.of("the configuration check timed out");
+            case ProgramRunner.Result.NotStarted notStarted -> Optional.of(notStarted.why());
         };
     }
 
@@ -245,10 +245,10 @@ final class SidecarProcess {
 
     /** The next agent repeats a reload that was not applied whole. */
     private void noteInForce(Sidecar sidecar) throws IOException {
-        note(notApplied.isPresent() ? RELOADING : sidecar.fingerprint());
+        writeProcessFile(notApplied.isPresent() ? RELOADING : sidecar.fingerprint());
     }
 
-    private void note(String fingerprint) throws IOException {
+    private void writeProcessFile(String fingerprint) throws IOException {
         if (process.isPresent()) {
             // The next agent terminates a process that is not recorded.
             replace(
@@ -262,16 +262,16 @@ final class SidecarProcess {
      *
      * @throws SocketTimeoutException when it listens and does not answer
      */
-    boolean tell(Sidecar sidecar) throws SocketTimeoutException {
+    boolean sendOrders(Sidecar sidecar) throws SocketTimeoutException {
         if (sidecar.orders().isEmpty()) {
             return true;
         }
         try {
             switch (sidecar.reload()) {
                 case Reload.Restart _, Reload.Signal _ -> {}
-                case Reload.Dialogue dialogue ->
+                case Reload.MasterWorker dialogue ->
                     HaproxySocket.ask(home.resolve(dialogue.socket()), String.join("; ", sidecar.orders()));
-                case Reload.Console pooler -> console(pooler).tell(sidecar.orders());
+                case Reload.Console pooler -> console(pooler).execute(sidecar.orders());
             }
         } catch (SocketTimeoutException silence) {
             throw silence;
@@ -282,14 +282,14 @@ final class SidecarProcess {
     }
 
     boolean mayHaveFormerWorkers(Sidecar sidecar) {
-        return sidecar.reload() instanceof Reload.Dialogue
+        return sidecar.reload() instanceof Reload.MasterWorker
                 && process.filter(Processes::hasOneChild).isEmpty();
     }
 
     /** Lets HAProxy's checks say that its session counts are complete. Returns false if that has to be tried again. */
     boolean announceNoFormerWorkers(Sidecar sidecar) {
         try {
-            if (sidecar.reload() instanceof Reload.Dialogue dialogue) {
+            if (sidecar.reload() instanceof Reload.MasterWorker dialogue) {
                 HaproxySocket.ask(home.resolve(dialogue.socket()), Haproxy.NO_OLD_WORKERS);
             }
             return true;
@@ -305,7 +305,7 @@ final class SidecarProcess {
      */
     void closeUnreachableServers(Sidecar sidecar, List<InetSocketAddress> silent) throws IOException {
         if (sidecar.reload() instanceof Reload.Console pooler) {
-            note(RELOADING);
+            writeProcessFile(RELOADING);
             StaleServerConnections.closeAlsoToPrimary(
                     console(pooler),
                     waiting,
@@ -328,28 +328,28 @@ final class SidecarProcess {
             case Reload.Restart _ -> stop();
             case Reload.Signal(var signal) -> signal(signal);
             case Reload.Console pooler -> reloadPooler(sidecar, console(pooler));
-            case Reload.Dialogue dialogue -> {
+            case Reload.MasterWorker dialogue -> {
                 // These commands change the state that the next worker loads.
                 for (var correction : dialogue.corrections()) {
                     HaproxySocket.ask(home.resolve(dialogue.socket()), correction);
                 }
-                tell(sidecar);
+                sendOrders(sidecar);
                 var answer = HaproxySocket.ask(home.resolve(dialogue.socket()), dialogue.question());
                 var assumed = sidecar.files().getOrDefault(dialogue.keptIn(), "");
                 write(home.resolve(dialogue.keptIn()), ServerStates.complete(answer, assumed));
-                var said = Files.exists(log()) ? Files.size(log()) : 0;
+                var logSince = Files.exists(log()) ? Files.size(log()) : 0;
                 signal(dialogue.signal());
                 waiting.until(
-                        waiting.deadline(RELOAD_PATIENCE),
-                        BETWEEN_LOOKS,
-                        () -> shows(dialogue)
+                        waiting.deadline(RELOAD_TIMEOUT),
+                        POLL_INTERVAL,
+                        () -> hasLoaded(dialogue)
                                 || !isAlive()
-                                || REASON.matcher(said(said)).find());
-                if (!shows(dialogue)) {
-                    return Optional.of(reason(said(said)));
+                                || REASON.matcher(logSince(logSince)).find());
+                if (!hasLoaded(dialogue)) {
+                    return Optional.of(reason(logSince(logSince)));
                 }
                 // The previous worker did not know the new servers.
-                tell(sidecar);
+                sendOrders(sidecar);
             }
         }
         noteInForce(sidecar);
@@ -357,7 +357,7 @@ final class SidecarProcess {
     }
 
     private void reloadPooler(Sidecar sidecar, PoolerConsole console) throws IOException {
-        note(RELOADING);
+        writeProcessFile(RELOADING);
         try {
             var holds = sidecar.orders().contains(Sidecar.HOLD);
             var commands = new ArrayList<>(holds ? sidecar.orders() : List.of());
@@ -367,7 +367,7 @@ final class SidecarProcess {
             var changing = reload.changingMode(before.getLast());
             var changesMode = !changing.isEmpty();
             if (changesMode) {
-                console.tell(List.of(holds ? Sidecar.HOLD : "PAUSE"));
+                console.execute(List.of(holds ? Sidecar.HOLD : "PAUSE"));
                 commands.addAll(PoolerReload.reconnect(changing));
             }
             // A client whose transaction outlasts the pause would keep a used connection for its session.
@@ -376,19 +376,19 @@ final class SidecarProcess {
                 usedServers = reload.usedServers(inUse.getFirst(), inUse.getLast(), usedServers);
             }
             var logged = Files.exists(log()) ? Files.size(log()) : 0;
-            console.tell(commands);
+            console.execute(commands);
             var loaded = new PoolerReadBack(Files.readString(home.resolve(Pgbouncer.CONFIGURATION)));
             var answers = console.askAll(List.of("SHOW DATABASES", "SHOW CONFIG"));
             // Resumed with another server, it could send writes to a standby.
             loaded.requireServers(answers.getFirst());
             notApplied = loaded.differences(answers.getLast())
-                    .or(() -> PoolerReadBack.failureIn(said(logged)))
+                    .or(() -> PoolerReadBack.failureIn(logSince(logged)))
                     .map(what -> "%s has not applied %s".formatted(name, what));
             if (!usedServers.isEmpty()) {
-                console.tell(List.of("SET server_fast_close = '1'"));
+                console.execute(List.of("SET server_fast_close = '1'"));
             }
             if (!holds) {
-                console.tell(sidecar.orders());
+                console.execute(sidecar.orders());
             }
         } catch (SocketTimeoutException unknown) {
             // After a mere silence the worker would assume that the former configuration still holds.
@@ -410,7 +410,7 @@ final class SidecarProcess {
                 && sidecar.orders().contains(Pgbouncer.RESUME)) {
             var stale = StaleServerConnections.toFormerPrimary(console(pooler), waiting, formerPrimary);
             if (stale.exist()) {
-                note(RELOADING);
+                writeProcessFile(RELOADING);
                 try {
                     stale.close();
                 } catch (SocketTimeoutException unknown) {
@@ -434,7 +434,7 @@ final class SidecarProcess {
     }
 
     /** Whether the changed files are in force. If the new worker cannot bind its ports, the old one goes on. */
-    private boolean shows(Reload.Dialogue dialogue) {
+    private boolean hasLoaded(Reload.MasterWorker dialogue) {
         try {
             return HaproxySocket.ask(home.resolve(dialogue.socket()), dialogue.served().question())
                     .lines()
@@ -446,7 +446,7 @@ final class SidecarProcess {
 
     private void signal(String signal) {
         process.ifPresent(running -> new ProgramRunner(account, home)
-                .run(List.of("/bin/sh", "-c", "kill -s " + signal + " " + running.pid()), CHECK_PATIENCE));
+                .run(List.of("/bin/sh", "-c", "kill -s " + signal + " " + running.pid()), CHECK_TIMEOUT));
     }
 
     /** Stops the process and its children, with SIGKILL after a timeout; returns when none is left. */
@@ -454,7 +454,7 @@ final class SidecarProcess {
         var running = process.flatMap(found -> ProcessHandle.of(found.pid()));
         running.ifPresent(ProcessHandle::destroy);
         // From 1.23 on PgBouncer waits for its clients after the first SIGTERM, and exits at the second.
-        if (!waiting.until(waiting.deadline(SECOND_SIGTERM), BETWEEN_LOOKS, this::isGone)) {
+        if (!waiting.until(waiting.deadline(SECOND_SIGTERM), POLL_INTERVAL, this::isGone)) {
             running.ifPresent(ProcessHandle::destroy);
         }
         end();
@@ -463,8 +463,8 @@ final class SidecarProcess {
     }
 
     private void end() {
-        if (!waiting.until(waiting.deadline(STOP_PATIENCE), BETWEEN_LOOKS, this::isGone)) {
-            waiting.until(waiting.deadline(STOP_PATIENCE), BETWEEN_LOOKS, () -> {
+        if (!waiting.until(waiting.deadline(STOP_TIMEOUT), POLL_INTERVAL, this::isGone)) {
+            waiting.until(waiting.deadline(STOP_TIMEOUT), POLL_INTERVAL, () -> {
                 all().forEach(left -> ProcessHandle.of(left.pid()).ifPresent(ProcessHandle::destroyForcibly));
                 return isGone();
             });
@@ -489,8 +489,8 @@ final class SidecarProcess {
     /** Any answer will do. */
     ProbeResult probe(Probe probe) {
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(probe.address(), probe.port()), PROBE_PATIENCE_MILLIS);
-            socket.setSoTimeout(PROBE_PATIENCE_MILLIS);
+            socket.connect(new InetSocketAddress(probe.address(), probe.port()), PROBE_TIMEOUT_MILLIS);
+            socket.setSoTimeout(PROBE_TIMEOUT_MILLIS);
             socket.getOutputStream().write(probe.question().getBytes(StandardCharsets.ISO_8859_1));
             return socket.getInputStream().read() >= 0 ? ProbeResult.ANSWERED : ProbeResult.SILENT;
         } catch (ConnectException refused) {
@@ -500,12 +500,12 @@ final class SidecarProcess {
         }
     }
 
-    String lastWords() {
-        return lastWords(said(0));
+    String lastLogLine() {
+        return lastLogLine(logSince(0));
     }
 
     /** The log after its first {@code before} bytes. */
-    private String said(long before) {
+    private String logSince(long before) {
         try (var log = Files.newInputStream(log())) {
             log.skipNBytes(before);
             return new String(log.readAllBytes(), StandardCharsets.ISO_8859_1);
@@ -524,15 +524,15 @@ final class SidecarProcess {
                 .filter(line -> REASON.matcher(line).find())
                 .findFirst()
                 .map(SidecarProcess::shortened)
-                .orElseGet(() -> lastWords(text));
+                .orElseGet(() -> lastLogLine(text));
     }
 
-    private static String lastWords(String text) {
+    private static String lastLogLine(String text) {
         return shortened(text.strip().lines().reduce("", (_, last) -> last).strip());
     }
 
     private static String shortened(String line) {
-        return line.length() > LAST_WORDS ? line.substring(0, LAST_WORDS) + " ..." : line;
+        return line.length() > MAX_MESSAGE_LENGTH ? line.substring(0, MAX_MESSAGE_LENGTH) + " ..." : line;
     }
 
     private static List<String> found(List<String> command) {

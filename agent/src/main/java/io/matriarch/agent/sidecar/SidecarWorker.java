@@ -1,7 +1,7 @@
 package io.matriarch.agent.sidecar;
 
 import io.matriarch.agent.sidecar.SidecarProcess.ProbeResult;
-import io.matriarch.agent.sidecar.Upkeep.Move;
+import io.matriarch.agent.sidecar.SidecarState.Move;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -18,28 +18,28 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps one sidecar in its desired state, on a thread of its own, by the decisions of {@link Upkeep}. */
+/** Keeps one sidecar in its desired state, on a thread of its own, by the decisions of {@link SidecarState}. */
 final class SidecarWorker implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SidecarWorker.class);
     /** The pause before commands are sent again to a process that does not listen yet. */
-    private static final Duration LISTENS = Duration.ofMillis(50);
+    private static final Duration UNTIL_LISTENING = Duration.ofMillis(50);
 
-    private static final Duration BETWEEN_PORT_CHECKS = Upkeep.BETWEEN_PROBES.multipliedBy(5);
+    private static final Duration BETWEEN_PORT_CHECKS = SidecarState.BETWEEN_PROBES.multipliedBy(5);
 
     private final String name;
     private final SidecarProcess process;
     private final SidecarPorts ports;
     private final Routing routing;
     private final Ticker ticker;
-    private final Troubles troubles;
+    private final Conditions conditions;
     private final Runnable programReplaced;
     private final AtomicBoolean restartsIfReplaced = new AtomicBoolean();
-    private final LinkedBlockingQueue<Optional<Sidecar>> wishes = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<Optional<Sidecar>> updates = new LinkedBlockingQueue<>();
     private final Semaphore wakeups = new Semaphore(0);
     private final AtomicReference<List<InetSocketAddress>> silentPeers = new AtomicReference<>(List.of());
     private Optional<Sidecar> wanted = Optional.empty();
-    private volatile Upkeep upkeep;
+    private volatile SidecarState state;
     private volatile boolean suspended;
     private long portsCheckedNanos;
     private long probedNanos;
@@ -53,7 +53,7 @@ final class SidecarWorker implements Runnable {
             SidecarPorts ports,
             Routing routing,
             Ticker ticker,
-            Troubles troubles,
+            Conditions conditions,
             Runnable programReplaced) {
         this.programReplaced = programReplaced;
         this.name = name;
@@ -61,15 +61,15 @@ final class SidecarWorker implements Runnable {
         this.ports = ports;
         this.routing = routing;
         this.portsCheckedNanos = ticker.nanos();
-        this.probedNanos = Upkeep.probeTime(ticker.nanos());
+        this.probedNanos = SidecarState.probeTime(ticker.nanos());
         this.ticker = ticker;
-        this.troubles = troubles;
-        this.upkeep = Upkeep.begun(ticker.nanos());
+        this.conditions = conditions;
+        this.state = SidecarState.begun(ticker.nanos());
     }
 
     /** Replaces the desired state; empty stops the sidecar. */
     void want(Optional<Sidecar> sidecar) {
-        wishes.add(sidecar);
+        updates.add(sidecar);
         wakeups.release();
     }
 
@@ -92,21 +92,21 @@ final class SidecarWorker implements Runnable {
     @Override
     public void run() {
         try {
-            wanted = newest(wishes.take());
+            wanted = newest(updates.take());
             var found = process.adopt();
             exitIsWatched = process.watchExit(wakeups::release);
             wanted.filter(sidecar -> found.filter(sidecar.fingerprint()::equals).isPresent())
-                    .ifPresent(sidecar -> upkeep = upkeep.running(sidecar.untold(), ticker.nanos()));
+                    .ifPresent(sidecar -> state = state.running(sidecar.withoutOrders(), ticker.nanos()));
             while (true) {
                 route();
                 if (!suspended) {
                     step();
                 }
-                reportUpkeep();
+                reportState();
                 report(
                         "the configuration of ",
                         Condition.Code.SIDECAR_FAILING,
-                        process.notApplied().filter(_ -> upkeep.taken().isPresent()));
+                        process.notApplied().filter(_ -> state.taken().isPresent()));
                 reportReplacedProgram();
                 reportSharedPort();
                 if (wakeups.tryAcquire(pauseNanos(), TimeUnit.NANOSECONDS)) {
@@ -119,30 +119,30 @@ final class SidecarWorker implements Runnable {
         }
     }
 
-    private void reportUpkeep() {
-        var isMissing = upkeep.trouble().isPresent()
-                && upkeep.taken().isEmpty()
+    private void reportState() {
+        var isMissing = state.problem().isPresent()
+                && state.taken().isEmpty()
                 && wanted.filter(sidecar -> !SidecarProcess.isInstalled(sidecar))
                         .isPresent();
-        report("", isMissing ? Condition.Code.SIDECAR_NOT_INSTALLED : Condition.Code.SIDECAR_FAILING, upkeep.trouble());
+        report("", isMissing ? Condition.Code.SIDECAR_NOT_INSTALLED : Condition.Code.SIDECAR_FAILING, state.problem());
     }
 
     private void report(String aspect, Condition.Code code, Optional<String> message) {
-        troubles.report(aspect + name, message.map(text -> Condition.about(code, name, text)));
+        conditions.report(aspect + name, message.map(text -> Condition.about(code, name, text)));
     }
 
     private long pauseNanos() {
-        if (isToBeTold()) {
-            return LISTENS.toNanos();
+        if (hasUnsentOrders()) {
+            return UNTIL_LISTENING.toNanos();
         }
-        if (routes() && upkeep.isSettled(wanted) && routing.wantsFastRounds()) {
+        if (routes() && state.isSettled(wanted) && routing.wantsFastRounds()) {
             return Routing.FAST_ROUND.toNanos();
         }
         var now = ticker.nanos();
         var needsPolling = wanted.isPresent() && !exitIsWatched;
-        return needsPolling || !upkeep.isSettled(wanted)
-                ? Upkeep.RETRY.toNanos()
-                : Upkeep.probeTime(now) + Upkeep.BETWEEN_PROBES.toNanos() - now;
+        return needsPolling || !state.isSettled(wanted)
+                ? SidecarState.RETRY.toNanos()
+                : SidecarState.probeTime(now) + SidecarState.BETWEEN_PROBES.toNanos() - now;
     }
 
     /** The same for all sidecars, so that they share one reading of {@link RecentSockets}. */
@@ -151,11 +151,11 @@ final class SidecarWorker implements Runnable {
     }
 
     private void reportSharedPort() {
-        if (wishes.isEmpty() && portRound(ticker.nanos()) != portRound(portsCheckedNanos)) {
+        if (updates.isEmpty() && portRound(ticker.nanos()) != portRound(portsCheckedNanos)) {
             report(
                     "the port of ",
                     Condition.Code.SIDECAR_FAILING,
-                    upkeep.taken().flatMap(ports::shared));
+                    state.taken().flatMap(ports::shared));
             portsCheckedNanos = ticker.nanos();
         }
     }
@@ -175,29 +175,29 @@ final class SidecarWorker implements Runnable {
         }
     }
 
-    private boolean isToBeTold() {
-        return !suspended && upkeep.next(wanted, true, ticker.nanos()) == Move.TELL;
+    private boolean hasUnsentOrders() {
+        return !suspended && state.next(wanted, true, ticker.nanos()) == Move.SEND_ORDERS;
     }
 
     /** Whether the process has loaded {@code sidecar} and got its orders, or does not run. */
     boolean isAt(Sidecar sidecar) {
-        var taken = upkeep.taken();
+        var taken = state.taken();
         return taken.isEmpty() || taken.get().equals(sidecar);
     }
 
     /** Empty if no process has taken over a configuration. */
     Optional<Sidecar> taken() {
-        return upkeep.taken();
+        return state.taken();
     }
 
     /** Whether no process is left and no update is pending. */
     boolean isStopped() {
-        return wishes.isEmpty() && process.isGone();
+        return updates.isEmpty() && process.isGone();
     }
 
     private Optional<Sidecar> newest(Optional<Sidecar> first) {
         var newest = first;
-        for (var next = wishes.poll(); next != null; next = wishes.poll()) {
+        for (var next = updates.poll(); next != null; next = updates.poll()) {
             newest = next;
         }
         return newest;
@@ -205,38 +205,38 @@ final class SidecarWorker implements Runnable {
 
     private void step() {
         var alive = process.isAlive();
-        if (!alive && upkeep.taken().isPresent()) {
-            upkeep = upkeep.failed("%s exited: %s".formatted(name, process.lastWords()), ticker.nanos());
+        if (!alive && state.taken().isPresent()) {
+            state = state.failed("%s exited: %s".formatted(name, process.lastLogLine()), ticker.nanos());
         }
-        var move = upkeep.next(wanted, alive, ticker.nanos());
+        var move = state.next(wanted, alive, ticker.nanos());
         if (restartsIfReplaced.getAndSet(false) && process.isProgramReplaced()) {
-            upkeep = upkeep.troubled(name + " restarts with its new program");
-            reportUpkeep();
+            state = state.reporting(name + " restarts with its new program");
+            reportState();
             move = Move.STOP;
         }
         try {
             carryOut(move);
         } catch (SocketTimeoutException silence) {
-            upkeep = upkeep.silent(wanted.orElseThrow(), ticker.nanos());
+            state = state.silent(wanted.orElseThrow(), ticker.nanos());
         } catch (IOException failure) {
-            upkeep = upkeep.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
+            state = state.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
         }
         if (move != Move.NOTHING) {
             // A new worker of HAProxy has no fallback yet.
             route();
         }
         var mayHaveFormerWorkers =
-                upkeep.taken().filter(process::mayHaveFormerWorkers).isPresent();
+                state.taken().filter(process::mayHaveFormerWorkers).isPresent();
         announcedNoFormerWorkers &= move == Move.NOTHING && !mayHaveFormerWorkers;
         if (move == Move.NOTHING && alive) {
-            if (!mayHaveFormerWorkers && !announcedNoFormerWorkers && upkeep.silences() == 0) {
+            if (!mayHaveFormerWorkers && !announcedNoFormerWorkers && state.silences() == 0) {
                 announcedNoFormerWorkers =
-                        upkeep.taken().filter(process::announceNoFormerWorkers).isPresent();
+                        state.taken().filter(process::announceNoFormerWorkers).isPresent();
             }
-            if (upkeep.isProbeDue(ticker.nanos() - probedNanos)) {
-                probedNanos = Upkeep.probeTime(ticker.nanos());
+            if (state.isProbeDue(ticker.nanos() - probedNanos)) {
+                probedNanos = SidecarState.probeTime(ticker.nanos());
                 probe();
-                upkeep.taken().filter(_ -> upkeep.silences() == 0).ifPresent(this::closeUnreachableServers);
+                state.taken().filter(_ -> state.silences() == 0).ifPresent(this::closeUnreachableServers);
             }
         }
     }
@@ -249,14 +249,14 @@ final class SidecarWorker implements Runnable {
                 process.closeUnreachableServers(running, silent);
             }
         } catch (IOException failure) {
-            upkeep = upkeep.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
+            state = state.failed("%s: %s".formatted(name, failure.getMessage()), ticker.nanos());
         }
     }
 
     /** While it is suspended, no probe resets the count of silences. */
     private boolean routes() {
-        return (suspended || upkeep.silences() == 0)
-                && wanted.filter(sidecar -> sidecar.reload() instanceof Sidecar.Reload.Dialogue)
+        return (suspended || state.silences() == 0)
+                && wanted.filter(sidecar -> sidecar.reload() instanceof Sidecar.Reload.MasterWorker)
                         .isPresent();
     }
 
@@ -278,31 +278,31 @@ final class SidecarWorker implements Runnable {
         switch (move) {
             case NOTHING -> {}
             case START -> start(wanted.orElseThrow());
-            case TELL -> {
-                if (process.tell(wanted.orElseThrow())) {
-                    upkeep = upkeep.following(wanted.orElseThrow());
+            case SEND_ORDERS -> {
+                if (process.sendOrders(wanted.orElseThrow())) {
+                    state = state.reloaded(wanted.orElseThrow());
                     process.closeStaleServers(wanted.orElseThrow());
                 }
             }
             case RELOAD -> {
                 var sidecar = wanted.orElseThrow();
                 var taken = ports.beforeReload(
-                        sidecar, upkeep.taken().map(Sidecar::endpoints).orElse(List.of()));
+                        sidecar, state.taken().map(Sidecar::endpoints).orElse(List.of()));
                 if (taken.isPresent()) {
-                    process.tell(sidecar);
-                    upkeep = upkeep.staying(sidecar, taken.get(), ticker.nanos());
+                    process.sendOrders(sidecar);
+                    state = state.notReloaded(sidecar, taken.get(), ticker.nanos());
                 } else if (isAccepted(sidecar)) {
                     LOG.info("reloading the configuration of {}", name);
-                    upkeep = process.reload(sidecar)
-                            .map(why -> upkeep.staying(sidecar, why, ticker.nanos()))
-                            .orElseGet(() -> upkeep.following(sidecar));
+                    state = process.reload(sidecar)
+                            .map(why -> state.notReloaded(sidecar, why, ticker.nanos()))
+                            .orElseGet(() -> state.reloaded(sidecar));
                     process.closeStaleServers(sidecar);
                 }
             }
             case STOP -> {
                 LOG.info("stopping {}", name);
                 process.stop();
-                upkeep = upkeep.stopped(ticker.nanos());
+                state = state.stopped(ticker.nanos());
                 if (wanted.isPresent()) {
                     wakeups.release();
                 }
@@ -315,34 +315,34 @@ final class SidecarWorker implements Runnable {
             var hint = sidecar.debianPackage().isEmpty()
                     ? sidecar.command().getFirst() + " is missing or not executable"
                     : "Debian: apt-get install " + sidecar.debianPackage();
-            upkeep = upkeep.failed("%s is not installed (%s)".formatted(name, hint), ticker.nanos());
+            state = state.failed("%s is not installed (%s)".formatted(name, hint), ticker.nanos());
         } else if (hasFreePorts(sidecar) && isAccepted(sidecar)) {
             LOG.info("starting {}", name);
             exitIsWatched = false;
             process.start(sidecar);
             exitIsWatched = process.watchExit(wakeups::release);
-            upkeep = upkeep.running(sidecar.untold(), ticker.nanos());
+            state = state.running(sidecar.withoutOrders(), ticker.nanos());
         }
     }
 
     private boolean hasFreePorts(Sidecar sidecar) {
         var taken = ports.beforeStart(sidecar);
-        taken.ifPresent(why -> upkeep = upkeep.failed("%s is not started: %s".formatted(name, why), ticker.nanos()));
+        taken.ifPresent(why -> state = state.failed("%s is not started: %s".formatted(name, why), ticker.nanos()));
         return taken.isEmpty();
     }
 
     private boolean isAccepted(Sidecar sidecar) throws IOException {
         var complaint = process.prepare(sidecar);
-        complaint.ifPresent(why -> upkeep = upkeep.refusing(sidecar, why, ticker.nanos()));
+        complaint.ifPresent(why -> state = state.refusing(sidecar, why, ticker.nanos()));
         return complaint.isEmpty();
     }
 
     private void probe() {
-        var running = upkeep.taken();
-        upkeep = switch (running.flatMap(Sidecar::probe).map(process::probe).orElse(ProbeResult.ANSWERED)) {
-            case ANSWERED -> upkeep.well(wanted, ticker.nanos());
-            case NOT_LISTENING -> upkeep.notListening(running.orElseThrow(), ticker.nanos());
-            case SILENT -> upkeep.silent(running.orElseThrow(), ticker.nanos());
+        var running = state.taken();
+        state = switch (running.flatMap(Sidecar::probe).map(process::probe).orElse(ProbeResult.ANSWERED)) {
+            case ANSWERED -> state.healthy(wanted, ticker.nanos());
+            case NOT_LISTENING -> state.notListening(running.orElseThrow(), ticker.nanos());
+            case SILENT -> state.silent(running.orElseThrow(), ticker.nanos());
         };
     }
 }

@@ -91,10 +91,10 @@ final class StaleServerConnections {
 
     private void expire() throws IOException {
         // For idle sessions in session pooling, to which query_timeout does not apply.
-        console.tell(List.of("SET server_fast_close = '1'"));
+        console.execute(List.of("SET server_fast_close = '1'"));
         var deadline = waiting.deadline(TIMEOUT);
         do {
-            console.tell(List.of("SET query_timeout = '%s'".formatted(queryTimeoutSeconds(sinceReload()))));
+            console.execute(List.of("SET query_timeout = '%s'".formatted(queryTimeoutSeconds(sinceReload()))));
             pause();
             if (affectedDatabases().isEmpty()) {
                 return;

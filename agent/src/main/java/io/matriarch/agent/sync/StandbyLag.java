@@ -54,7 +54,7 @@ public record StandbyLag(
      */
     record Poll(Lsn flushed, boolean streams, boolean keepsUp, boolean assigned) {
 
-        private boolean isWell() {
+        private boolean isHealthy() {
             return streams && keepsUp;
         }
     }
@@ -77,7 +77,7 @@ public record StandbyLag(
             }
             var recent = now - since < FORGET_DROPS_AFTER ? drops : 0;
             // The decider drops a lost standby sooner than its lag would.
-            return hasFailed || (!poll.assigned() && !poll.isWell())
+            return hasFailed || (!poll.assigned() && !poll.isHealthy())
                     ? new Standby(poll, MOST_BEHIND, true, now, last.assigned() ? recent + 1 : recent)
                     : new Standby(poll, owed, false, since, recent);
         }
@@ -87,7 +87,7 @@ public record StandbyLag(
         }
 
         private boolean mayBeAdmitted(Poll poll, boolean isNeeded, long now) {
-            return poll.isWell()
+            return poll.isHealthy()
                     && now - since
                             >= admitAfter(isNeeded && !poll.assigned() ? 0 : drops)
                                     .toNanos();
@@ -176,6 +176,6 @@ public record StandbyLag(
                         .flatMap(id -> standby(id).stream())
                         .filter(standby -> standby.lagging() && !standby.last().keepsUp())
                         .count()
-                >= set.pledgesNeeded();
+                >= set.detachmentsNeeded();
     }
 }

@@ -36,7 +36,7 @@ public final class CertificateWatch implements AutoCloseable {
     private final Supplier<Optional<AgentConfig>> configs;
     private final Ticker ticker;
     private final InstantSource clock;
-    private final Consumer<Optional<String>> trouble;
+    private final Consumer<Optional<String>> onProblem;
     private final Map<String, ServedCertificate> served = new ConcurrentSkipListMap<>();
     private final Thread thread;
 
@@ -44,18 +44,18 @@ public final class CertificateWatch implements AutoCloseable {
      * Begins at once, on a thread of its own.
      *
      * @param configs the present configuration; empty while PostgreSQL is not running
-     * @param trouble is told of a certificate that is not valid now
+     * @param onProblem is told of a certificate that is not valid now
      */
     public CertificateWatch(
             Supplier<Optional<AgentConfig>> configs,
             Ticker ticker,
             InstantSource clock,
             Pause pause,
-            Consumer<Optional<String>> trouble) {
+            Consumer<Optional<String>> onProblem) {
         this.configs = configs;
         this.ticker = ticker;
         this.clock = clock;
-        this.trouble = trouble;
+        this.onProblem = onProblem;
         thread = Thread.ofVirtual().name("certificates").start(() -> run(pause));
     }
 
@@ -78,9 +78,9 @@ public final class CertificateWatch implements AutoCloseable {
                 }
                 if (due.hasPassed() || !settled.hasPassed()) {
                     due = Deadline.in(USUALLY, ticker);
-                    config.ifPresent(this::look);
+                    config.ifPresent(this::check);
                 }
-                trouble.accept(served.values().stream()
+                onProblem.accept(served.values().stream()
                         .flatMap(one -> one.problemAt(clock.instant()).stream())
                         .findFirst());
             }
@@ -89,7 +89,7 @@ public final class CertificateWatch implements AutoCloseable {
         }
     }
 
-    private void look(AgentConfig config) {
+    private void check(AgentConfig config) {
         var ports = ports(config);
         served.keySet().retainAll(ports.keySet());
         ports.forEach((service, port) -> {
@@ -110,7 +110,7 @@ public final class CertificateWatch implements AutoCloseable {
         var settings = config.settings();
         var ports = new TreeMap<String, Integer>();
         ports.put("postgres", settings.port());
-        settings.around().pooler().ifPresent(pooler -> {
+        settings.sidecars().pooler().ifPresent(pooler -> {
             ports.put("pgbouncer", pooler.port());
             ports.put("pgbouncer-leader", pooler.leaderPort());
         });

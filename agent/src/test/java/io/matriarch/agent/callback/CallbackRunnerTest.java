@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.sidecar.Sentences;
-import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.agent.sidecar.Conditions;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Files;
@@ -22,16 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 class CallbackRunnerTest {
 
-    private final Troubles troubles = new Troubles();
+    private final Conditions conditions = new Conditions();
     private final BlockingQueue<List<String>> notes = new LinkedBlockingQueue<>();
 
     @TempDir
     private Path directory = Path.of("");
 
     private CallbackRunner runner(Duration leastTime) {
-        troubles.listen(Sentences.to(notes::add));
+        conditions.listen(Sentences.to(notes::add));
         return new CallbackRunner(
-                InstanceId.parse("pg-test-2"), directory, OsAccount.ofThisProcess(), troubles, leastTime);
+                InstanceId.parse("pg-test-2"), directory, OsAccount.ofThisProcess(), conditions, leastTime);
     }
 
     private static void call(CallbackRunner runner, Callback.Action action, String command) {

@@ -82,7 +82,7 @@ class IdentityTest {
                 List.of(),
                 Timings.of(settings).lease(),
                 settings,
-                List.of(new Member(SELF, HERE).in(incarnation)),
+                List.of(new Member(SELF, HERE).withIncarnation(incarnation)),
                 new Secret("a"),
                 new Secret("b"),
                 new TreeMap<>());

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.sidecar.Sentences;
-import io.matriarch.agent.sidecar.Troubles;
+import io.matriarch.agent.sidecar.Conditions;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Secret;
@@ -16,7 +16,7 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.LogsSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.runtime.Pause;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -51,7 +51,7 @@ class LogShipperTest {
     private final int metricsPort;
     private final List<String> received = new CopyOnWriteArrayList<>();
     private volatile int answer = 204;
-    private volatile List<String> troubles = List.of();
+    private volatile List<String> conditions = List.of();
     private LogShipper shipper;
 
     LogShipperTest(@TempDir Path instance) throws IOException {
@@ -78,8 +78,8 @@ class LogShipperTest {
 
     private LogShipper shipper() {
         var hurry = (Pause) duration -> Pause.real().pause(duration.dividedBy(50));
-        var told = new Troubles();
-        told.listen(Sentences.to(now -> troubles = now));
+        var told = new Conditions();
+        told.listen(Sentences.to(now -> conditions = now));
         return LogShipper.start(instance, InstantSource.system(), hurry, told);
     }
 
@@ -103,15 +103,15 @@ class LogShipperTest {
     }
 
     private AgentConfig config() {
-        return config(Periphery.NONE.withLogs(
+        return config(SidecarSettings.NONE.withLogs(
                 Optional.of(new LogsSpec("http://127.0.0.1:" + loki.getAddress().getPort(), metricsPort))));
     }
 
-    private AgentConfig config(Periphery around) {
+    private AgentConfig config(SidecarSettings around) {
         return config(around, Map.of());
     }
 
-    private AgentConfig config(Periphery around, Map<String, String> named) {
+    private AgentConfig config(SidecarSettings around, Map<String, String> named) {
         return new AgentConfig(
                 InstanceId.parse("pg-test-1"),
                 new NodeAddress("127.0.0.1"),
@@ -220,25 +220,25 @@ class LogShipperTest {
         write("logs/postgresql.log", "too old\n");
         shipper.consider(config());
         asserting(SOON, () -> assertThat(metrics()).contains("promtail_dropped_entries_total{src=\"postgres\"} 1\n"));
-        asserting(SOON, () -> assertThat(troubles).containsExactly("Loki rejects log lines: HTTP status 400"));
+        asserting(SOON, () -> assertThat(conditions).containsExactly("Loki rejects log lines: HTTP status 400"));
         answer = 204;
         write("logs/postgresql.log", "new\n");
         asserting(SOON, () -> assertThat(texts()).containsExactly("new"));
-        asserting(SOON, () -> assertThat(troubles).isEmpty());
+        asserting(SOON, () -> assertThat(conditions).isEmpty());
     }
 
     /** As promtail does. The process that has the port may be one, which is no problem. */
     @Test
     void tellsOfLogsThatAreSentNowhere() throws IOException {
-        var nowhere = config(Periphery.NONE.withMetrics(
+        var nowhere = config(SidecarSettings.NONE.withMetrics(
                 new MetricsSpec(Optional.empty(), Optional.empty(), Optional.of(metricsPort))));
         write("logs/postgresql.log", "one\n");
         try (var _ = new ServerSocket(metricsPort, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             shipper.consider(nowhere);
             shipper.consider(config());
-            asserting(SOON, () -> assertThat(troubles).hasSize(1));
+            asserting(SOON, () -> assertThat(conditions).hasSize(1));
             shipper.consider(nowhere);
-            asserting(SOON, () -> assertThat(troubles).isEmpty());
+            asserting(SOON, () -> assertThat(conditions).isEmpty());
         }
         asserting(
                 SOON,
@@ -251,7 +251,7 @@ class LogShipperTest {
         answer = 302;
         write("logs/postgresql.log", "one\n");
         shipper.consider(config());
-        asserting(SOON, () -> assertThat(troubles).containsExactly("cannot ship logs to Loki: HTTP status 302"));
+        asserting(SOON, () -> assertThat(conditions).containsExactly("cannot ship logs to Loki: HTTP status 302"));
         answer = 204;
         asserting(SOON, () -> assertThat(texts()).containsExactly("one"));
     }
@@ -262,12 +262,12 @@ class LogShipperTest {
             write("logs/postgresql.log", "one\n");
             shipper.consider(config());
             asserting(SOON, () -> assertThat(texts()).containsExactly("one"));
-            assertThat(troubles)
+            assertThat(conditions)
                     .containsExactly(
                             "cannot bind the metrics port 127.0.0.1:%d: Address already in use".formatted(metricsPort));
         }
         asserting(SOON, () -> assertThat(metrics()).contains("promtail_sent_entries_total"));
-        asserting(SOON, () -> assertThat(troubles).isEmpty());
+        asserting(SOON, () -> assertThat(conditions).isEmpty());
     }
 
     @Test
@@ -283,7 +283,7 @@ class LogShipperTest {
         write("data/log/today.json", line + "\n");
         var password = write("secrets/loki", "sesame\n");
         shipper.consider(config(
-                Periphery.NONE.withLogs(Optional.of(new LogsSpec(
+                SidecarSettings.NONE.withLogs(Optional.of(new LogsSpec(
                         "http://127.0.0.1:%d/team".formatted(loki.getAddress().getPort()), metricsPort))),
                 Map.of("loki_tenant", "dba", "loki_username", "pg", "loki_password_file", password.toString())));
 

@@ -7,18 +7,18 @@ import io.matriarch.agent.postgres.internal.backup.UnarchivedWal;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.agent.ArchiveReport.Backup;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.agent.ResourceHeadroom.Disk;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Interior;
-import io.matriarch.protocol.spec.Origin;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.PitrSource;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -40,20 +40,20 @@ class BackrestIT {
 
     @Test
     void dataOfAnotherTimeAreMadeBesideTheServerAndTaken() throws IOException {
-        try (var herd = Herd.of(2, "", WITH_BACKUPS, new TreeMap<>())) {
+        try (var herd = LocalServers.of(2, "", WITH_BACKUPS, new TreeMap<>())) {
             herd.bootstrap(1);
             herd.join(2, 1);
             var leader = herd.member(1);
             var backups = backups(leader);
             leader.execute("CREATE TABLE t (i int)", "INSERT INTO t VALUES (1)");
-            Herd.assertDone(backups.take(leader.settings(), BackupType.FULL, _ -> {}));
+            LocalServers.assertDone(backups.take(leader.settings(), BackupType.FULL, _ -> {}));
             leader.execute(
                     "INSERT INTO t VALUES (2)",
                     "SELECT pg_create_restore_point('here')",
                     "INSERT INTO t VALUES (3)",
                     "SELECT pg_switch_wal()");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(leader.query(
                                     "SELECT archived_count > 0 AND last_archived_wal > '000000010000000000000003'"
                                             + " FROM pg_stat_archiver"))
@@ -62,33 +62,33 @@ class BackrestIT {
             var missed = backups.restore(leader.settings(), new OperationId("missed"), to("nowhere"), _ -> {});
             assertThat(missed).asString().contains("recovery ended before configured recovery target was reached");
             var restore = new OperationId("restore");
-            Herd.assertDone(backups.restore(leader.settings(), restore, to("here"), _ -> {}));
+            LocalServers.assertDone(backups.restore(leader.settings(), restore, to("here"), _ -> {}));
             leader.execute("INSERT INTO t VALUES (4)");
-            Herd.assertDone(backups.take(leader.settings(), BackupType.INCR, _ -> {}));
+            LocalServers.assertDone(backups.take(leader.settings(), BackupType.INCR, _ -> {}));
             assertThat(backups.restore(leader.settings(), restore, to("here"), _ -> {}))
                     .as("the last backup is of later")
                     .isEqualTo(new Outcome.Done());
 
-            Herd.assertDone(leader.server().stop(Herd.LIMIT));
-            Herd.assertDone(leader.server().takeRestored(restore));
-            Herd.assertDone(leader.server().takeRestored(restore));
-            Herd.assertDone(leader.server().startPrimary());
-            Herd.awaitState(leader, ServerState.RUNNING);
+            LocalServers.assertDone(leader.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(leader.server().takeRestored(restore));
+            LocalServers.assertDone(leader.server().takeRestored(restore));
+            LocalServers.assertDone(leader.server().startPrimary());
+            LocalServers.awaitState(leader, ServerState.RUNNING);
             assertThat(leader.query("SELECT string_agg(i::text, ' ' ORDER BY i) FROM t"))
                     .isEqualTo("1 2");
             assertThat(ServerFiles.siblings(leader.home().data(), ".before-restore-"))
                     .hasSize(1);
-            assertThat(backups.look(leader.settings(), true).trouble()).isEmpty();
+            assertThat(backups.inspect(leader.settings(), true).trouble()).isEmpty();
 
-            Herd.assertDone(leader.server().converge());
-            var latest = Restoration.to(new RecoveryTarget.EndOfWal());
+            LocalServers.assertDone(leader.server().converge());
+            var latest = RestoreSpec.to(new RecoveryTarget.EndOfWal());
             assertThat(backups.restore(leader.settings(), new OperationId("again"), latest, _ -> {}))
                     .as("the last backup is of what was taken back")
                     .isEqualTo(new Outcome.Done());
             var standby = herd.member(2);
-            Herd.assertDone(standby.server().stop(Herd.LIMIT));
-            Herd.assertDone(standby.server().rewindTo(leader.asUpstream()));
-            Herd.assertDone(standby.server().startStandby(leader.asUpstream()));
+            LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(standby.server().rewindTo(leader.asUpstream()));
+            LocalServers.assertDone(standby.server().startStandby(leader.asUpstream()));
             herd.awaitStreaming(2, 1);
             assertThat(standby.query("SELECT count(*) FROM t")).isEqualTo("2");
 
@@ -101,11 +101,11 @@ class BackrestIT {
     /** Another cluster, whose superuser has another password. */
     private static void beginsWithABackupIn(Path repository, ClusterName source) {
         var backups = new BackupSpec(Optional.of(repository.toString()), 2, false);
-        var origin = new Origin(
-                source, Restoration.to(new RecoveryTarget.EndOfBackup()), Optional.empty(), Optional.empty());
+        var origin = new PitrSource(
+                source, RestoreSpec.to(new RecoveryTarget.EndOfBackup()), Optional.empty(), Optional.empty());
         var declared = withBackups(backups)
-                .withInterior(new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin)));
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {
+                .withInterior(new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(origin)));
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>())) {
             herd.bootstrap(1);
             assertThat(herd.member(1).query("SELECT count(*) FROM t")).isEqualTo("1");
         }
@@ -113,21 +113,21 @@ class BackrestIT {
 
     @Test
     void aClusterThatIsBuiltAnewLeavesTheBackupsOfTheFormerWhereTheyAre() {
-        try (var herd = Herd.of(1, "", WITH_BACKUPS, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", WITH_BACKUPS, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
-            Herd.assertDone(backups(leader).take(leader.settings(), BackupType.FULL, _ -> {}));
+            LocalServers.assertDone(backups(leader).take(leader.settings(), BackupType.FULL, _ -> {}));
             var former = leader.report().system();
             var label = backups(leader)
-                    .look(leader.settings(), true)
+                    .inspect(leader.settings(), true)
                     .backups()
                     .getFirst()
                     .label();
-            Herd.assertDone(leader.server().stop(Herd.LIMIT));
-            Herd.assertDone(leader.server().deleteData());
+            LocalServers.assertDone(leader.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(leader.server().deleteData());
 
             herd.bootstrap(1);
-            var before = backups(leader).look(leader.settings(), true);
+            var before = backups(leader).inspect(leader.settings(), true);
             assertThat(before.backups()).isEmpty();
             assertThat(before.trouble().orElseThrow())
                     .as("the former may still be in use elsewhere")
@@ -135,16 +135,16 @@ class BackrestIT {
                             "belongs to another cluster named pg-herd (system identifier " + former.orElseThrow(),
                             "matriarch take-over pg-herd");
             var rebuilt = after(leader.settings(), former);
-            var seen = backups(leader).look(rebuilt, true);
+            var seen = backups(leader).inspect(rebuilt, true);
             assertThat(seen.trouble()).isEmpty();
             assertThat(seen.backups()).isEmpty();
-            Herd.assertDone(backups(leader).take(rebuilt, BackupType.FULL, _ -> {}));
-            assertThat(backups(leader).look(rebuilt, true).backups())
+            LocalServers.assertDone(backups(leader).take(rebuilt, BackupType.FULL, _ -> {}));
+            assertThat(backups(leader).inspect(rebuilt, true).backups())
                     .extracting(Backup::label)
                     .hasSize(1)
                     .doesNotContain(label);
 
-            var old = new Restoration(new RecoveryTarget.EndOfBackup(), Optional.of(label), Optional.empty(), false);
+            var old = new RestoreSpec(new RecoveryTarget.EndOfBackup(), Optional.of(label), Optional.empty(), false);
             assertThat(backups(leader).restore(rebuilt, new OperationId("old"), old, _ -> {}))
                     .asString()
                     .contains("belongs to an earlier cluster named pg-herd");
@@ -167,24 +167,24 @@ class BackrestIT {
                 former, Optional.empty(), Optional.empty());
     }
 
-    private static Restoration to(String restorePoint) {
-        return Restoration.to(new RecoveryTarget.RestorePoint(restorePoint));
+    private static RestoreSpec to(String restorePoint) {
+        return RestoreSpec.to(new RecoveryTarget.RestorePoint(restorePoint));
     }
 
     @Test
     void aLeaderIsBackedUpAndItsWalIsArchived() {
-        try (var herd = Herd.of(1, "", WITH_BACKUPS, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", WITH_BACKUPS, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
             var backups = backups(leader);
-            var before = backups.look(leader.settings(), true);
+            var before = backups.inspect(leader.settings(), true);
             assertThat(before.backups()).isEmpty();
 
             var progress = new ArrayList<PostgresServer.Progress>();
-            Herd.assertDone(backups.take(leader.settings(), BackupType.FULL, progress::add));
-            Herd.assertDone(backups.take(leader.settings(), BackupType.INCR, progress::add));
+            LocalServers.assertDone(backups.take(leader.settings(), BackupType.FULL, progress::add));
+            LocalServers.assertDone(backups.take(leader.settings(), BackupType.INCR, progress::add));
 
-            var after = backups.look(leader.settings(), true);
+            var after = backups.inspect(leader.settings(), true);
             assertThat(after.trouble()).isEmpty();
             assertThat(after.backups()).extracting(Backup::type).containsExactly(BackupType.FULL, BackupType.INCR);
             assertThat(after.backups().getFirst().bytes()).isGreaterThan(1 << 20);
@@ -192,25 +192,25 @@ class BackrestIT {
             assertThat(progress).isNotEmpty();
 
             var elsewhere = inAnotherRepository(leader);
-            Herd.assertDone(leader.server().reconfigure(elsewhere));
-            Herd.assertDone(backups.take(elsewhere, BackupType.FULL, progress::add));
-            assertThat(backups.look(elsewhere, true).backups()).hasSize(1);
+            LocalServers.assertDone(leader.server().reconfigure(elsewhere));
+            LocalServers.assertDone(backups.take(elsewhere, BackupType.FULL, progress::add));
+            assertThat(backups.inspect(elsewhere, true).backups()).hasSize(1);
         }
     }
 
     /** PostgreSQL would stop on a full disk. What is still there of the WAL that was let go is archived once there is room. */
     @Test
     void aRepositoryBesideTheDataGivesWayWhereTheDiskIsNearlyFull() throws IOException {
-        try (var herd = Herd.of(1, "", WITH_BACKUPS, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", WITH_BACKUPS, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
             var free = new AtomicLong(100L << 30);
             var backups = new Backrest(
                     leader.home(),
-                    Herd.account(),
+                    LocalServers.account(),
                     Ticker.system(),
                     _ -> Optional.of(new Disk(free.get(), 1000L << 30)));
-            assertThat(backups.look(leader.settings(), true).trouble()).isEmpty();
+            assertThat(backups.inspect(leader.settings(), true).trouble()).isEmpty();
 
             try (var retained = new RandomAccessFile(
                     leader.home().data().resolve("pg_wal/retained").toFile(), "rw")) {
@@ -218,7 +218,7 @@ class BackrestIT {
             }
             // Slots are released from here on.
             free.set((6L << 30) - 1);
-            var trouble = backups.look(leader.settings(), true).trouble();
+            var trouble = backups.inspect(leader.settings(), true).trouble();
             Files.delete(leader.home().data().resolve("pg_wal/retained"));
             var kept = switchWal(leader);
             awaitArchived(leader, kept);
@@ -230,40 +230,40 @@ class BackrestIT {
                     .asString()
                     .contains("not enough disk space for a backup of ");
             free.set(1L << 30);
-            assertThat(backups.look(leader.settings(), true).trouble().orElseThrow())
+            assertThat(backups.inspect(leader.settings(), true).trouble().orElseThrow())
                     .contains("not enough disk space for backups and archived WAL", "1.0 GB of 1000 GB free");
             var letGo = switchWal(leader);
             awaitArchived(leader, letGo);
 
             free.set(100L << 30);
-            var again = backups.look(leader.settings(), true);
+            var again = backups.inspect(leader.settings(), true);
             assertThat(again.trouble()).isEmpty();
             assertThat(again.archivedUpTo().orElse("")).isLessThan(letGo);
-            Herd.assertDone(backups.take(leader.settings(), BackupType.FULL, _ -> {}));
-            assertThat(backups.look(leader.settings(), true).archivedUpTo().orElseThrow())
+            LocalServers.assertDone(backups.take(leader.settings(), BackupType.FULL, _ -> {}));
+            assertThat(backups.inspect(leader.settings(), true).archivedUpTo().orElseThrow())
                     .isGreaterThan(letGo);
         }
     }
 
-    private static String switchWal(Herd.Animal leader) {
+    private static String switchWal(LocalServers.Animal leader) {
         leader.execute("SELECT txid_current()");
         return leader.query("SELECT pg_walfile_name(pg_switch_wal())");
     }
 
-    private static void awaitArchived(Herd.Animal leader, String file) {
+    private static void awaitArchived(LocalServers.Animal leader, String file) {
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(leader.query("SELECT coalesce(last_archived_wal, '') FROM pg_stat_archiver"))
                         .isGreaterThanOrEqualTo(file));
     }
 
-    private static ServerSettings inAnotherRepository(Herd.Animal server) {
+    private static ServerSettings inAnotherRepository(LocalServers.Animal server) {
         var directory = server.home().directory().resolve("elsewhere").toString();
         var settings = server.settings();
         return new ServerSettings(
                 settings.instance(),
                 settings.address(),
-                Herd.withPort(
+                LocalServers.withPort(
                         withBackups(new BackupSpec(Optional.of(directory), 2, false)),
                         settings.cluster().port()),
                 settings.members(),
@@ -275,31 +275,31 @@ class BackrestIT {
     /** In a repository of its own nobody else could. */
     @Test
     void whatALeaderHadNotArchivedWhenItEndedIsArchivedAfterwards() throws Exception {
-        try (var herd = Herd.of(2, "", WITH_BACKUPS, new TreeMap<>())) {
+        try (var herd = LocalServers.of(2, "", WITH_BACKUPS, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
             var next = herd.member(2);
-            assertThat(backups(leader).look(leader.settings(), true).trouble()).isEmpty();
+            assertThat(backups(leader).inspect(leader.settings(), true).trouble()).isEmpty();
             herd.join(2, 1);
             var archiver = leader.query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'");
             FencingIT.signal(Long.parseLong(archiver), "STOP");
             leader.execute("CREATE TABLE one ()");
             var one = leader.query("SELECT pg_walfile_name(pg_switch_wal())");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(leader.server().kill());
-            assertThat(backups(leader).look(leader.settings(), false).archivedUpTo())
+            LocalServers.assertDone(leader.server().kill());
+            assertThat(backups(leader).inspect(leader.settings(), false).archivedUpTo())
                     .as("before it is known whether it belongs to the cluster's history")
                     .isNotEqualTo(Optional.of(one));
-            assertThat(UnarchivedWal.owed(leader.home().data())).isNotEmpty();
+            assertThat(UnarchivedWal.pending(leader.home().data())).isNotEmpty();
 
-            Herd.assertDone(next.server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(next.server().converge());
-            Herd.assertDone(leader.server().startStandby(next.asUpstream()));
+            LocalServers.assertDone(next.server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(next.server().converge());
+            LocalServers.assertDone(leader.server().startStandby(next.asUpstream()));
             herd.awaitStreaming(1, 2);
-            var seen = backups(leader).look(leader.settings(), false);
+            var seen = backups(leader).inspect(leader.settings(), false);
             assertThat(seen.trouble()).isEmpty();
             assertThat(seen.archivedUpTo().orElseThrow()).isGreaterThanOrEqualTo(one);
-            assertThat(UnarchivedWal.owed(leader.home().data())).isEmpty();
+            assertThat(UnarchivedWal.pending(leader.home().data())).isEmpty();
         }
     }
 
@@ -307,10 +307,10 @@ class BackrestIT {
     @Test
     void theNextLeaderGoesOnWithTheBackupsAndTheWalInASharedBucket() throws Exception {
         try (var bucket = new S3Server();
-                var herd = Herd.of(2, "", withBackups(bucket.backups()), new TreeMap<>(), S3Server.secrets())) {
+                var herd = LocalServers.of(2, "", withBackups(bucket.backups()), new TreeMap<>(), S3Server.secrets())) {
             herd.bootstrap(1);
             var first = herd.member(1);
-            Herd.assertDone(backups(first).take(first.settings(), BackupType.FULL, progress -> {}));
+            LocalServers.assertDone(backups(first).take(first.settings(), BackupType.FULL, progress -> {}));
             herd.join(2, 1);
             var archiver = first.query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'");
             FencingIT.signal(Long.parseLong(archiver), "STOP");
@@ -320,12 +320,12 @@ class BackrestIT {
             var two = first.query("SELECT pg_walfile_name(pg_switch_wal())");
             assertThat(bucket.walFiles()).isNotEmpty().doesNotContain(one, two);
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(first.server().stop(Duration.ofSeconds(30)));
+            LocalServers.assertDone(first.server().stop(Duration.ofSeconds(30)));
             assertThat(ShutdownIT.sinceCheckpoint(first)).isLessThan(Duration.ofSeconds(10));
 
             var next = herd.member(2);
-            Herd.assertDone(next.server().promote(Duration.ofSeconds(10)));
-            var seen = backups(next).look(next.settings(), true);
+            LocalServers.assertDone(next.server().promote(Duration.ofSeconds(10)));
+            var seen = backups(next).inspect(next.settings(), true);
             assertThat(seen.trouble()).isEmpty();
             assertThat(seen.backups()).extracting(Backup::type).containsExactly(BackupType.FULL);
             next.execute("CREATE TABLE three ()", "SELECT pg_switch_wal()");
@@ -338,10 +338,10 @@ class BackrestIT {
     }
 
     private static ClusterSettings withBackups(BackupSpec backups) {
-        return ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups)));
+        return ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups)));
     }
 
-    private static Backrest backups(Herd.Animal animal) {
-        return new Backrest(animal.home(), Herd.account(), Ticker.system());
+    private static Backrest backups(LocalServers.Animal animal) {
+        return new Backrest(animal.home(), LocalServers.account(), Ticker.system());
     }
 }

@@ -12,7 +12,7 @@ final class BusyStandbyIT {
 
     @Test
     void aStreamingStandbyNeverSeemsAheadOfItsPrimary() throws Exception {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             primary.execute("CREATE TABLE busy (i int)");
             var upstream = primary.asUpstream();
@@ -25,7 +25,7 @@ final class BusyStandbyIT {
             });
             try {
                 for (var i = 0; i < 60; i++) {
-                    assertThat(herd.member(2).server().fitFor(upstream)).isEqualTo(new Fit.CanStream());
+                    assertThat(herd.member(2).server().compareWith(upstream)).isEqualTo(new Fit.CanStream());
                 }
             } finally {
                 done.set(true);

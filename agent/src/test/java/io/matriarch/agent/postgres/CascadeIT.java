@@ -19,25 +19,25 @@ class CascadeIT {
 
     @Test
     void whoeverIsBetweenKeepsWalForItAndTheLeaderDoesNot() {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             for (var seq = 1; seq <= 3; seq++) {
                 var server = herd.member(seq).server();
-                Herd.assertDone(server.reconfigure(cascade(herd.member(seq).settings())));
+                LocalServers.assertDone(server.reconfigure(cascade(herd.member(seq).settings())));
             }
             assertThat(herd.member(1).query(KEEPS)).isEqualTo("t");
 
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
             herd.awaitStreaming(3, 2);
-            Herd.assertDone(herd.member(1).server().converge());
+            LocalServers.assertDone(herd.member(1).server().converge());
             assertThat(herd.member(1).query(KEEPS)).isEqualTo("f");
 
-            Herd.assertDone(herd.member(3).server().stop(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(3).server().stop(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
             assertThat(herd.member(2).query(KEEPS)).isEqualTo("t");
 
-            Herd.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(1).server().converge());
+            LocalServers.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(1).server().converge());
             assertThat(herd.member(1).query(KEEPS)).isEqualTo("t");
         }
     }

@@ -15,7 +15,7 @@ class CommandsTest {
     void anAnswerIsReadToItsBeginning() {
         var ran = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
                 .run(List.of("seq", "-f", "backup %g", "50000"), Duration.ofSeconds(30));
-        assertThat(((ProgramRunner.Ran.Exited) ran).output().lines()).hasSize(50_000).startsWith("backup 1");
+        assertThat(((ProgramRunner.Result.Exited) ran).output().lines()).hasSize(50_000).startsWith("backup 1");
     }
 
     @Test
@@ -23,8 +23,8 @@ class CommandsTest {
         var commands = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"));
         var idle = Duration.ofMillis(300);
         var busy = List.of("timeout", "1", "sh", "-c", "while :; do :; done");
-        assertThat(commands.runWhileActive(busy, idle, _ -> {})).isInstanceOf(ProgramRunner.Ran.Exited.class);
+        assertThat(commands.runWhileActive(busy, idle, _ -> {})).isInstanceOf(ProgramRunner.Result.Exited.class);
         assertThat(commands.runWhileActive(List.of("sleep", "30"), idle, _ -> {}))
-                .isEqualTo(new ProgramRunner.Ran.TimedOut("sleep"));
+                .isEqualTo(new ProgramRunner.Result.TimedOut("sleep"));
     }
 }

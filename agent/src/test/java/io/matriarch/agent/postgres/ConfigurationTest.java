@@ -15,9 +15,9 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.spec.Interior;
-import io.matriarch.protocol.spec.Periphery;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.SidecarSettings;
+import io.matriarch.protocol.spec.VirtualIpSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,10 +70,10 @@ class ConfigurationTest {
     /** The address comes and goes, so it cannot be listened to by name. */
     @Test
     void aServerAnswersAtTheVirtualAddressItselfWhereNoBalancerDoes() {
-        var address = Optional.of(new VirtualAddressSpec(new NodeAddress("10.10.10.2"), 24, Optional.empty()));
+        var address = Optional.of(new VirtualIpSpec(new NodeAddress("10.10.10.2"), 24, Optional.empty()));
         var usual = configuration(new TreeMap<>());
-        var alone = usual.settings().cluster().withPeriphery(Periphery.NONE.withVirtualAddress(address));
-        var text = new Configuration(usual.settings().withCluster(alone), usual.parameters(), usual.sockets(), usual.passwordFile(), Configuration.NOBODY, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false)
+        var alone = usual.settings().cluster().withPeriphery(SidecarSettings.NONE.withVirtualAddress(address));
+        var text = new Configuration(usual.settings().withCluster(alone), usual.parameters(), usual.sockets(), usual.passwordFile(), Configuration.NO_STANDBYS, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false)
                 .render(new StartAs.Primary());
         assertThat(text).contains("listen_addresses = '*'");
     }
@@ -110,7 +110,7 @@ class ConfigurationTest {
     void membersMayReplicateAndTheSuperuserIsOfThisNodeOnly() {
         var settings = configuration(new TreeMap<>()).settings();
         var lines = AccessRules.of(settings, "postgres", true)
-                .hostBased()
+                .hbaText()
                 .lines()
                 .map(line -> line.replaceAll("\\s+", " "))
                 .toList();
@@ -131,12 +131,12 @@ class ConfigurationTest {
                         own,
                         List.of(),
                         "postgres",
-                        Interior.USUAL_REPLICATOR,
+                        DatabaseSettings.DEFAULT_REPLICATOR,
                         AccessSpec.NONE,
-                        new AccessRules.Standing(DeclaredRole.PRIMARY, false),
+                        new AccessRules.InstanceRole(DeclaredRole.PRIMARY, false),
                         List.of(),
                         "scram-sha-256")
-                .hostBased()
+                .hbaText()
                 .replaceAll(" +", " ");
         assertThat(text)
                 .contains("host replication,all replicator 127.0.0.0/8 scram-sha-256")
@@ -146,25 +146,25 @@ class ConfigurationTest {
     @Test
     void waitsForSoManyOfTheStandbysUnderTheirNamesOfTheEpoch() {
         var standbys = StandbySet.of(List.of(InstanceId.parse("pg-test-1"), InstanceId.parse("pg-test-3")));
-        assertThat(Configuration.waitingFor(new Epoch(5), standbys))
+        assertThat(Configuration.standbyNamesFor(new Epoch(5), standbys))
                 .isEqualTo("ANY 1 (\"pg-test-1@5\", \"pg-test-3@5\")");
-        assertThat(Configuration.waitingFor(new Epoch(5), StandbySet.NONE)).isEqualTo(Configuration.NOBODY);
+        assertThat(Configuration.standbyNamesFor(new Epoch(5), StandbySet.NONE)).isEqualTo(Configuration.NO_STANDBYS);
     }
 
     @Test
     void readsForWhomItWaitsFromWhatItRenders() {
         var standbys = StandbySet.of(List.of(InstanceId.parse("pg-test-1"), InstanceId.parse("pg-test-3")));
         for (var rule : List.of(
-                Configuration.waitingFor(new Epoch(5), standbys), Configuration.FOR_EVER, Configuration.NOBODY)) {
+                Configuration.standbyNamesFor(new Epoch(5), standbys), Configuration.BLOCK_ALL_COMMITS, Configuration.NO_STANDBYS)) {
             var text = configuration(new TreeMap<>(), rule).render(new StartAs.Primary());
-            assertThat(Configuration.waitsForIn(text)).isEqualTo(rule);
+            assertThat(Configuration.standbyNamesIn(text)).isEqualTo(rule);
         }
     }
 
     @Test
     void aStandbyOfALeaderThatCountsStreamsUnderTheNameOfTheEpoch() {
         var leader = new Upstream("pg-test-1", new NodeAddress("10.10.10.11"), 5432, Optional.of(new Epoch(5)));
-        var text = configuration(new TreeMap<>(), Configuration.FOR_EVER).render(new StartAs.Standby(leader));
+        var text = configuration(new TreeMap<>(), Configuration.BLOCK_ALL_COMMITS).render(new StartAs.Standby(leader));
         assertThat(text).contains("application_name=''pg-test-2@5''");
         assertThat(Configuration.upstreamIn(text)).contains(leader);
     }
@@ -173,21 +173,21 @@ class ConfigurationTest {
     void noDeclaredParameterMakesAnAcknowledgementWorthLessThanADisk() {
         var parameters = new TreeMap<String, String>();
         parameters.put("Synchronous_Commit", "remote_write");
-        assertThat(configuration(parameters, Configuration.FOR_EVER).render(new StartAs.Primary()))
+        assertThat(configuration(parameters, Configuration.BLOCK_ALL_COMMITS).render(new StartAs.Primary()))
                 .contains("synchronous_commit = 'on'");
         assertThat(configuration(parameters).render(new StartAs.Primary()))
                 .contains("synchronous_commit = 'remote_write'");
         parameters.put("Synchronous_Commit", "remote_apply");
-        assertThat(configuration(parameters, Configuration.FOR_EVER).render(new StartAs.Primary()))
+        assertThat(configuration(parameters, Configuration.BLOCK_ALL_COMMITS).render(new StartAs.Primary()))
                 .contains("synchronous_commit = 'remote_apply'");
     }
 
     @Test
     void withoutALossBoundCommitsStayDurableWhileThePrimaryIsAlone() {
-        var declared = ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), 0);
+        var declared = ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0);
         var parameters = new TreeMap<>(Map.of("synchronous_commit", "off"));
 
-        var text = configuration(declared, parameters, Configuration.NOBODY, new TreeMap<>())
+        var text = configuration(declared, parameters, Configuration.NO_STANDBYS, new TreeMap<>())
                 .render(new StartAs.Primary());
 
         assertThat(text).contains("synchronous_commit = 'on'");
@@ -205,7 +205,7 @@ class ConfigurationTest {
         ofPrimary.put("max_connections", 100);
         ofPrimary.put("max_wal_senders", 24);
         ofPrimary.put("max_prepared_transactions", 7);
-        var configuration = configuration(parameters, Configuration.NOBODY, ofPrimary);
+        var configuration = configuration(parameters, Configuration.NO_STANDBYS, ofPrimary);
 
         assertThat(configuration.held(new StartAs.Standby(LEADER)).keySet())
                 .containsExactly("max_connections", "max_prepared_transactions");
@@ -225,7 +225,7 @@ class ConfigurationTest {
     }
 
     private static Configuration configuration(SortedMap<String, String> parameters) {
-        return configuration(parameters, Configuration.NOBODY);
+        return configuration(parameters, Configuration.NO_STANDBYS);
     }
 
     private static Configuration configuration(SortedMap<String, String> parameters, String waitsFor) {
@@ -242,7 +242,7 @@ class ConfigurationTest {
             SortedMap<String, String> parameters,
             String waitsFor,
             SortedMap<String, Integer> ofPrimary) {
-        var settings = Herd.declared(cluster, 5432, List.of(), List.of(), parameters);
+        var settings = LocalServers.declared(cluster, 5432, List.of(), List.of(), parameters);
         var members = List.of(
                 new Member(InstanceId.parse("pg-test-1"), new NodeAddress("10.10.10.11")),
                 new Member(InstanceId.parse("pg-test-2"), new NodeAddress("10.10.10.12")));
@@ -254,10 +254,10 @@ class ConfigurationTest {
                         new Secret("s3cret"),
                         new Secret("s3cret"),
                         new TreeMap<>()), new Parameters(
-                        settings.parameterMark(),
-                        Configuration.takenOver(settings.parameters()),
+                        settings.parameterDigest(),
+                        Configuration.applicable(settings.parameters()),
                         new TreeMap<>(),
-                        ofPrimary), Path.of("/base/sockets"), Path.of("/base/secrets/pgpass"), waitsFor, Optional.empty(), Optional.empty(), Optional.of(new Certificate.Pair(
+                        ofPrimary), Path.of("/base/sockets"), Path.of("/base/secrets/pgpass"), waitsFor, Optional.empty(), Optional.empty(), Optional.of(new SelfSignedCertificate.Pair(
                         Path.of("/base/secrets/server.crt"), Path.of("/base/secrets/server.key"))), Optional.empty(), Optional.empty(), false);
     }
 }

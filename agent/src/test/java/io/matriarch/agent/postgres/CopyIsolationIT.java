@@ -11,11 +11,11 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Interior;
-import io.matriarch.protocol.spec.Origin;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.PitrSource;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -34,8 +34,8 @@ final class CopyIsolationIT {
 
     @Test
     void aCopyLeavesTheSlotOfItsSourceAloneUntilTheOperatorResumesTheSubscription() throws IOException {
-        try (var publishers = Herd.streaming(1);
-                var sources = Herd.of(1, "", backedUpTo(BackupSpec.LOCAL), new TreeMap<>())) {
+        try (var publishers = LocalServers.streaming(1);
+                var sources = LocalServers.of(1, "", backedUpTo(BackupSpec.LOCAL), new TreeMap<>())) {
             sources.bootstrap(1);
             var publisher = publishers.member(1);
             var source = sources.member(1);
@@ -46,16 +46,16 @@ final class CopyIsolationIT {
                             new TreeMap<>(Map.of("archive_cleanup_command", "exit 99", "wal_level", "logical")),
                             "host all all 127.0.0.0/8 scram-sha-256\n",
                             "")
-                    .copyInto(source.home().data(), new ServerFiles(Herd.account()));
-            Herd.assertDone(new Backrest(source.home(), Herd.account(), Ticker.system())
+                    .copyInto(source.home().data(), new ServerFiles(LocalServers.account()));
+            LocalServers.assertDone(new Backrest(source.home(), LocalServers.account(), Ticker.system())
                     .take(source.settings(), BackupType.FULL, _ -> {}));
-            Herd.assertDone(source.server().kill());
+            LocalServers.assertDone(source.server().kill());
             publisher.execute("INSERT INTO orders VALUES (2)");
 
             var repository =
                     Optional.of(source.home().directory().resolve("backup").toString());
             var declared = backedUpTo(new BackupSpec(repository, 2, false)).withInterior(copyOf(source, false));
-            try (var copies = Herd.of(2, "", declared, new TreeMap<>())) {
+            try (var copies = LocalServers.of(2, "", declared, new TreeMap<>())) {
                 copies.bootstrap(1);
                 copies.declare(2, Map.of("pg_clone_from", "backup"));
                 copies.join(2, 1);
@@ -73,7 +73,7 @@ final class CopyIsolationIT {
 
                 assertThat(copy.query("SHOW archive_cleanup_command")).isEmpty();
                 copy.execute("ALTER SYSTEM SET archive_command = 'exit 99'");
-                assertThat(new AutoConfiguration(copy.home().data(), new ServerFiles(Herd.account()))
+                assertThat(new AutoConfiguration(copy.home().data(), new ServerFiles(LocalServers.account()))
                                 .cleanWhileRunning())
                         .as("the agent undoes it")
                         .isTrue();
@@ -83,10 +83,10 @@ final class CopyIsolationIT {
                         .isEqualTo("f");
 
                 var recovered = copy.settings().cluster().withInterior(copyOf(source, true));
-                Herd.assertDone(copy.server().reconfigure(copy.settings().withCluster(recovered)));
-                Herd.assertDone(copy.server().stop(Herd.LIMIT));
-                Herd.assertDone(copy.server().startPrimary());
-                Herd.awaitState(copy, ServerState.RUNNING);
+                LocalServers.assertDone(copy.server().reconfigure(copy.settings().withCluster(recovered)));
+                LocalServers.assertDone(copy.server().stop(LocalServers.LIMIT));
+                LocalServers.assertDone(copy.server().startPrimary());
+                LocalServers.awaitState(copy, ServerState.RUNNING);
                 copy.execute("ALTER SUBSCRIPTION feed SET (slot_name = 'feed_slot')", "ALTER SUBSCRIPTION feed ENABLE");
                 awaitSum(copy, "3");
             }
@@ -95,46 +95,46 @@ final class CopyIsolationIT {
 
     @Test
     void aCopyOfTheLatestIsRefusedWhileOneOfTwoRepositoriesIsUnreadable() throws IOException {
-        try (var herd = Herd.of(1, "", backedUpTo(BackupSpec.LOCAL), new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", backedUpTo(BackupSpec.LOCAL), new TreeMap<>())) {
             herd.bootstrap(1);
             var source = herd.member(1);
             var home = source.home();
-            Herd.assertDone(new Backrest(home, Herd.account(), Ticker.system())
+            LocalServers.assertDone(new Backrest(home, LocalServers.account(), Ticker.system())
                     .take(source.settings(), BackupType.FULL, _ -> {}));
-            Herd.assertDone(source.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(source.server().stop(LocalServers.LIMIT));
             Files.move(home.data(), home.directory().resolve("lost"));
             var file = home.directory().resolve("pgbackrest/pgbackrest.conf");
             Files.writeString(file, Files.readString(file).replace("[global]", "[global]\nrepo2-path=" + file));
 
             for (var target : List.of(new RecoveryTarget.EndOfWal(), new RecoveryTarget.Transaction(4711))) {
-                assertThat(new Backrest(home, Herd.account(), Ticker.system())
-                                .restore(source.settings(), new OperationId("first"), Restoration.to(target), _ -> {}))
+                assertThat(new Backrest(home, LocalServers.account(), Ticker.system())
+                                .restore(source.settings(), new OperationId("first"), RestoreSpec.to(target), _ -> {}))
                         .asString()
                         .contains("cannot read repo2, which may have later WAL");
             }
         }
     }
 
-    private static void restoreAgain(Herd.Animal copy) {
+    private static void restoreAgain(LocalServers.Animal copy) {
         var operation = new OperationId("again");
-        var source = new Restoration.Source(
+        var source = new RestoreSpec.Source(
                 copy.report().system().orElseThrow(), copy.report().version().orElseThrow() / 10_000);
-        var target = new Restoration(
+        var target = new RestoreSpec(
                 new RecoveryTarget.EndOfBackup(),
                 Optional.empty(),
                 Optional.of(new Timeline(1)),
                 false,
                 Optional.of(source),
                 Optional.empty());
-        Herd.assertDone(new Backrest(copy.home(), Herd.account(), Ticker.system())
+        LocalServers.assertDone(new Backrest(copy.home(), LocalServers.account(), Ticker.system())
                 .restore(copy.settings(), operation, target, _ -> {}));
-        Herd.assertDone(copy.server().stop(Herd.LIMIT));
-        Herd.assertDone(copy.server().takeRestored(operation));
-        Herd.assertDone(copy.server().startPrimary());
-        Herd.awaitState(copy, ServerState.RUNNING);
+        LocalServers.assertDone(copy.server().stop(LocalServers.LIMIT));
+        LocalServers.assertDone(copy.server().takeRestored(operation));
+        LocalServers.assertDone(copy.server().startPrimary());
+        LocalServers.awaitState(copy, ServerState.RUNNING);
     }
 
-    private static void subscribe(Herd.Animal subscriber, Herd.Animal publisher) {
+    private static void subscribe(LocalServers.Animal subscriber, LocalServers.Animal publisher) {
         publisher.execute("CREATE TABLE orders AS SELECT 1 AS n", "CREATE PUBLICATION feed FOR TABLE orders");
         subscriber.execute(
                 "CREATE TABLE orders (n int)",
@@ -143,23 +143,23 @@ final class CopyIsolationIT {
         awaitSum(subscriber, "1");
     }
 
-    private static void awaitSum(Herd.Animal server, String sum) {
+    private static void awaitSum(LocalServers.Animal server, String sum) {
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(server.query("SELECT coalesce(sum(n), 0) FROM orders"))
                         .isEqualTo(sum));
     }
 
-    private static Interior copyOf(Herd.Animal source, boolean workers) {
-        var origin = new Origin(
+    private static DatabaseSettings copyOf(LocalServers.Animal source, boolean workers) {
+        var origin = new PitrSource(
                 source.settings().instance().cluster(),
-                Restoration.to(new RecoveryTarget.EndOfBackup()),
+                RestoreSpec.to(new RecoveryTarget.EndOfBackup()),
                 Optional.empty(),
                 Optional.empty());
-        return new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin.withWorkers(workers)));
+        return new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(origin.withWorkers(workers)));
     }
 
     private static ClusterSettings backedUpTo(BackupSpec backups) {
-        return ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups)));
+        return ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups)));
     }
 }

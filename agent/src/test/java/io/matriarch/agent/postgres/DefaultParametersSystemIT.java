@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.TuningSpec;
 import java.io.IOException;
 import java.util.List;
@@ -48,8 +48,8 @@ final class DefaultParametersSystemIT {
                         List.of(),
                         List.of(sorted),
                         List.of())
-                .withInterior(Interior.NONE.with(new TuningSpec(kind, 0.01)));
-        try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
+                .withInterior(DatabaseSettings.NONE.with(new TuningSpec(kind, 0.01)));
+        try (var herd = LocalServers.of(1, "", settings, new TreeMap<>())) {
             var server = herd.declare(
                     1,
                     Map.of(

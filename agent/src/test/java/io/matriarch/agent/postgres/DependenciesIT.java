@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres;
 
-import static io.matriarch.agent.postgres.Herd.assertDone;
+import static io.matriarch.agent.postgres.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
@@ -11,7 +11,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
@@ -28,13 +28,13 @@ class DependenciesIT {
 
     @Test
     void aPromotedStandbyRestoresWhatTheOldPrimaryNeedsToRejoin() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var one = herd.member(1);
             var two = herd.member(2);
             one.executeIn("template1", "DROP DATABASE postgres WITH (FORCE)", "DROP ROLE replicator");
             herd.awaitStreaming(2, 1);
             assertDone(two.server().detach());
-            assertDone(two.server().promote(Herd.LIMIT));
+            assertDone(two.server().promote(LocalServers.LIMIT));
             assertDone(two.server().converge());
             assertThat(two.server().checkCatalog()).isEmpty();
             assertDone(two.server().checkpoint(false));
@@ -51,7 +51,7 @@ class DependenciesIT {
                     "UPDATE pg_authid SET rolname = 'renamed' WHERE rolname = 'postgres'")) {
                 two.executeIn("template1", sql);
                 assertThat(two.server().checkCatalog()).as(sql).isEmpty();
-                assertThat(one.server().fitFor(two.asUpstream())).as(sql).isInstanceOf(Fit.Diverged.class);
+                assertThat(one.server().compareWith(two.asUpstream())).as(sql).isInstanceOf(Fit.Diverged.class);
             }
             two.execute(
                     "SELECT pg_drop_replication_slot('pg_herd_1')",
@@ -66,7 +66,7 @@ class DependenciesIT {
             assertThat(two.server().checkCatalog()).isEmpty();
             assertDone(two.server().commit());
             assertDone(one.server().rewindTo(two.asUpstream()));
-            assertThat(one.server().fitFor(two.asUpstream())).isInstanceOf(Fit.CanStream.class);
+            assertThat(one.server().compareWith(two.asUpstream())).isInstanceOf(Fit.CanStream.class);
             assertDone(one.server().startStandby(two.asUpstream()));
             herd.awaitStreaming(1, 2);
         }
@@ -81,10 +81,10 @@ class DependenciesIT {
                 List.of(PooledDatabase.of(Sql.MAINTENANCE).withAsker(Optional.of(monitor))),
                 List.of());
         var declared = ClusterSettings.defaults()
-                .withPeriphery(Periphery.NONE
+                .withPeriphery(SidecarSettings.NONE
                         .withPooler(Optional.of(pooler))
                         .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty(), Optional.empty())));
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
             herd.bootstrap(1);
             var one = herd.member(1);
             var server = one.server();
@@ -123,7 +123,7 @@ class DependenciesIT {
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'matriarch'",
                     "UPDATE pg_authid SET rolsuper = false, rolname = 'renamed' WHERE rolname = 'postgres'");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(server.checkCatalog())
                             .singleElement()
                             .asString()
@@ -139,13 +139,13 @@ class DependenciesIT {
         var monitor = MetricsSpec.ROLE.name();
         var pooled = PooledDatabase.of(new DatabaseName("template1")).withAsker(Optional.of(monitor));
         var declared = ClusterSettings.defaults()
-                .withPeriphery(Periphery.NONE
+                .withPeriphery(SidecarSettings.NONE
                         .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.SESSION, List.of(pooled), List.of())))
                         .withMetrics(new MetricsSpec(Optional.empty(), Optional.empty(), Optional.empty())));
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>(Map.of(monitor, new Secret("monitor"))))) {
             herd.bootstrap(1);
             var one = herd.member(1);
-            try (var holder = one.connect("template1", "postgres", Herd.SUPERUSER_PASSWORD.value())) {
+            try (var holder = one.connect("template1", "postgres", LocalServers.SUPERUSER_PASSWORD.value())) {
                 Sql.values(holder, "BEGIN; LOCK pg_class");
                 assertThat(one.server().checkCatalog()).isEmpty();
                 assertThat(one.query("SELECT count(*) FROM pg_locks WHERE NOT granted"))
@@ -162,7 +162,7 @@ class DependenciesIT {
                 "max_prepared_transactions",
                 "max_wal_senders",
                 "max_worker_processes");
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             standby.execute("SELECT pg_wal_replay_pause()");
@@ -178,7 +178,7 @@ class DependenciesIT {
                     "ALTER SYSTEM SET wal_level = minimal");
             standby.execute("ALTER SYSTEM SET hot_standby = off", "ALTER SYSTEM SET primary_conninfo = ''");
             restartPrimary(primary);
-            Eventually.within(Herd.LIMIT, () -> ServerErrors.needRestart(standby.report()));
+            Eventually.within(LocalServers.LIMIT, () -> ServerErrors.needRestart(standby.report()));
             assertThat(standby.report().failure().orElseThrow()).contains(names);
             restartStandby(herd);
             assertThat(names)
@@ -200,14 +200,14 @@ class DependenciesIT {
         }
     }
 
-    private static void restartPrimary(Herd.Animal primary) {
-        assertDone(primary.server().stop(Herd.LIMIT));
+    private static void restartPrimary(LocalServers.Animal primary) {
+        assertDone(primary.server().stop(LocalServers.LIMIT));
         assertDone(primary.server().startPrimary());
-        Herd.awaitState(primary, ServerState.RUNNING);
+        LocalServers.awaitState(primary, ServerState.RUNNING);
     }
 
-    private static void restartStandby(Herd herd) {
-        assertDone(herd.member(2).server().stop(Herd.LIMIT));
+    private static void restartStandby(LocalServers herd) {
+        assertDone(herd.member(2).server().stop(LocalServers.LIMIT));
         assertDone(herd.member(2).server().startStandby(herd.member(1).asUpstream()));
         herd.awaitStreaming(2, 1);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.discard.DiscardRule;
-import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -12,7 +12,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.internal.discard.LastLeader;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 class DiscardRuleTest {
 
     private static final SystemIdentifier SYSTEM = new SystemIdentifier("7");
-    private static final GivenUp NOTHING = GivenUp.nothing(SYSTEM);
-    private static final Fitness.Past OLD_PRIMARY = past(1, "", 900, false);
-    private static final Fitness.Past REPLAYED = past(1, "", 900, true);
-    private static final Fitness.Past SUCCESSOR = past(2, "1 0/500", 2000, false);
-    private static final GivenUp TAIL = NOTHING.withTail(new Timeline(1), Lsn.parse("0/500"));
+    private static final DiscardableWal NOTHING = DiscardableWal.nothing(SYSTEM);
+    private static final TimelineCompatibility.WalHistory OLD_PRIMARY = past(1, "", 900, false);
+    private static final TimelineCompatibility.WalHistory REPLAYED = past(1, "", 900, true);
+    private static final TimelineCompatibility.WalHistory SUCCESSOR = past(2, "1 0/500", 2000, false);
+    private static final DiscardableWal TAIL = NOTHING.withTail(new Timeline(1), Lsn.parse("0/500"));
 
     private enum Verdict {
         DISCARDS,
@@ -33,7 +33,7 @@ class DiscardRuleTest {
     }
 
     private long commits = 3;
-    private String published = GivenUpParameter.PENDING;
+    private String published = DiscardedWalParameter.PENDING;
     private Optional<LastLeader> last = Optional.empty();
 
     @Test
@@ -47,17 +47,17 @@ class DiscardRuleTest {
     @Test
     void onlyADecisionOnThisVeryTimelineShowsASuccessor() {
         var three = new Timeline(3);
-        var decided = GivenUpParameter.value(three, NOTHING.withTimelines(2, 2));
-        var foreign = GivenUpParameter.value(three, GivenUp.everything(SYSTEM));
+        var decided = DiscardedWalParameter.value(three, NOTHING.withTimelines(2, 2));
+        var foreign = DiscardedWalParameter.value(three, DiscardableWal.everything(SYSTEM));
 
-        assertThat(GivenUpParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/500\n2 0/900", 2000, false)))
+        assertThat(DiscardedWalParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/500\n2 0/900", 2000, false)))
                 .contains(three);
-        assertThat(GivenUpParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/500", 2000, false)))
+        assertThat(DiscardedWalParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/500", 2000, false)))
                 .contains(three);
-        assertThat(GivenUpParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/700\n2 0/900", 2000, true)))
+        assertThat(DiscardedWalParameter.successorOf(SUCCESSOR, decided, past(3, "1 0/700\n2 0/900", 2000, true)))
                 .as("the timeline 2 of a former upstream")
                 .isEmpty();
-        assertThat(GivenUpParameter.successorOf(SUCCESSOR, foreign, past(3, "1 0/700", 2000, true)))
+        assertThat(DiscardedWalParameter.successorOf(SUCCESSOR, foreign, past(3, "1 0/700", 2000, true)))
                 .as("a former upstream that Matriarch does not run")
                 .isEmpty();
     }
@@ -100,7 +100,7 @@ class DiscardRuleTest {
     @Test
     void nothingIsGivenUpOfTheTimelineThatThePrimaryWrites() {
         assertThat(inCluster(SUCCESSOR, OLD_PRIMARY, TAIL)).isEqualTo(Verdict.KEEPS);
-        assertThat(inCluster(REPLAYED, past(1, "", 700, false), GivenUp.everything(SYSTEM)))
+        assertThat(inCluster(REPLAYED, past(1, "", 700, false), DiscardableWal.everything(SYSTEM)))
                 .isEqualTo(Verdict.KEEPS);
     }
 
@@ -124,13 +124,13 @@ class DiscardRuleTest {
     void aStandbyClusterGoesByWhatItsUpstreamPublishesForItsTimeline() {
         assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.WAITS);
 
-        published = GivenUpParameter.value(new Timeline(1), TAIL);
+        published = DiscardedWalParameter.value(new Timeline(1), TAIL);
         assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.WAITS);
 
-        published = GivenUpParameter.value(new Timeline(2), NOTHING);
+        published = DiscardedWalParameter.value(new Timeline(2), NOTHING);
         assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.KEEPS);
 
-        published = GivenUpParameter.value(new Timeline(2), TAIL);
+        published = DiscardedWalParameter.value(new Timeline(2), TAIL);
         assertThat(inStandbyCluster(REPLAYED)).isEqualTo(Verdict.DISCARDS);
     }
 
@@ -154,21 +154,21 @@ class DiscardRuleTest {
                 Optional.empty());
     }
 
-    private static Fitness.Past past(int timeline, String history, int end, boolean standby) {
-        return new Fitness.Past(
+    private static TimelineCompatibility.WalHistory past(int timeline, String history, int end, boolean standby) {
+        return new TimelineCompatibility.WalHistory(
                 SYSTEM, TimelineHistory.parse(new Timeline(timeline), history), Lsn.parse("0/" + end), standby);
     }
 
-    private Verdict inCluster(Fitness.Past ours, Fitness.Past theirs, GivenUp givenUp) {
+    private Verdict inCluster(TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, DiscardableWal givenUp) {
         return verdict(
                 ours, theirs, Optional.of(new RecordedHistory(theirs.history().current(), Optional.empty(), Optional.empty(), Optional.of(givenUp), Optional.empty())));
     }
 
-    private Verdict inStandbyCluster(Fitness.Past ours) {
+    private Verdict inStandbyCluster(TimelineCompatibility.WalHistory ours) {
         return verdict(ours, SUCCESSOR, Optional.of(RecordedHistory.ofStandbyCluster(Optional.of(NOTHING))));
     }
 
-    private Verdict verdict(Fitness.Past ours, Fitness.Past theirs, Optional<RecordedHistory> history) {
+    private Verdict verdict(TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, Optional<RecordedHistory> history) {
         var facts = new DiscardRule.Facts() {
             @Override
             public Optional<Lsn> recordEnd(Lsn start) {
@@ -186,12 +186,12 @@ class DiscardRuleTest {
             }
 
             @Override
-            public Optional<GivenUp> published() {
-                return GivenUpParameter.read(published, theirs);
+            public Optional<DiscardableWal> published() {
+                return DiscardedWalParameter.read(published, theirs);
             }
         };
         var discard = new DiscardRule(ours, theirs, new DiscardRule.Grounds(history, last, false), facts)
-                .assess(Fitness.of(ours, theirs));
+                .assess(TimelineCompatibility.of(ours, theirs));
         if (discard instanceof WalStorage.Discard.Known known) {
             return known.wal().orElseThrow().beyondDecision() ? Verdict.KEEPS : Verdict.DISCARDS;
         }

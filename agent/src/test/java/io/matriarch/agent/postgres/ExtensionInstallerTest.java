@@ -20,10 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ExtensionInstallerTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Host host = new Host();
-    private final List<Optional<String>> troubles = new CopyOnWriteArrayList<>();
+    private final List<Optional<String>> conditions = new CopyOnWriteArrayList<>();
 
     private final Programs programs;
 
@@ -37,16 +37,16 @@ class ExtensionInstallerTest {
     void installsWhatIsMissingAndSaysThatItMayComeUntilThen() {
         host.offered.add("postgresql-15-semver");
         var arrived = new AtomicInteger();
-        var installer = new ExtensionInstaller(host, troubles::add);
+        var installer = new ExtensionInstaller(host, conditions::add);
         installer.begin(arrived::incrementAndGet);
-        assertThat(installer.mayCome(List.of("there", "semver"), programs)).isTrue();
-        assertThat(installer.mayCome(List.of("there", "semver"), programs)).isTrue();
+        assertThat(installer.requestInstall(List.of("there", "semver"), programs)).isTrue();
+        assertThat(installer.requestInstall(List.of("there", "semver"), programs)).isTrue();
 
         host.gate.countDown();
-        Eventually.within(PATIENCE, () -> arrived.get() == 1);
-        assertThat(installer.mayCome(List.of("semver", "there"), programs)).isFalse();
+        Eventually.within(TIMEOUT, () -> arrived.get() == 1);
+        assertThat(installer.requestInstall(List.of("semver", "there"), programs)).isFalse();
         assertThat(host.installed).containsExactly("postgresql-15-semver, keeping postgresql-15=15.8");
-        assertThat(troubles).containsExactly(Optional.empty());
+        assertThat(conditions).containsExactly(Optional.empty());
         installer.close();
     }
 
@@ -56,12 +56,12 @@ class ExtensionInstallerTest {
         host.offered.add("postgresql-15-cron");
         host.offeredLater.add("postgresql-15-semver");
         host.broken.add("postgresql-15-cron");
-        var installer = new ExtensionInstaller(host, troubles::add);
-        installer.mayCome(List.of("pg_cron", "nosuch", "semver"), programs);
+        var installer = new ExtensionInstaller(host, conditions::add);
+        installer.requestInstall(List.of("pg_cron", "nosuch", "semver"), programs);
 
         Eventually.asserting(
-                PATIENCE,
-                () -> assertThat(troubles)
+                TIMEOUT,
+                () -> assertThat(conditions)
                         .containsExactly(Optional.of("no package provides nosuch for PostgreSQL 15;"
                                 + " apt-get install postgresql-15-cron: sudo: a password is required")));
         assertThat(host.installed).containsExactly("postgresql-15-semver, keeping postgresql-15=15.8");
@@ -73,12 +73,12 @@ class ExtensionInstallerTest {
         host.gate.countDown();
         host.owner = Optional.empty();
         host.offered.add("postgresql-15-semver");
-        var installer = new ExtensionInstaller(host, troubles::add);
-        installer.mayCome(List.of("semver"), programs);
+        var installer = new ExtensionInstaller(host, conditions::add);
+        installer.requestInstall(List.of("semver"), programs);
 
         Eventually.asserting(
-                PATIENCE,
-                () -> assertThat(troubles)
+                TIMEOUT,
+                () -> assertThat(conditions)
                         .containsExactly(Optional.of(
                                 "cannot install semver: PostgreSQL on this host is not from Debian packages")));
         assertThat(host.installed).isEmpty();

@@ -24,7 +24,7 @@ class FailedRewindIT {
         Files.delete(rewind);
         Files.writeString(rewind, "#!/bin/sh\nexec '%s' \"$@\" --source-server=host=%s\n".formatted(real, bin));
         Files.setPosixFilePermissions(rewind, Files.getPosixFilePermissions(bin));
-        try (var herd = Herd.of(
+        try (var herd = LocalServers.of(
                 3, "", ClusterSettings.defaults(), new TreeMap<>(), BackupSecrets.NONE, List.of(bin.toString()))) {
             herd.bootstrap(1);
             herd.join(2, 1);
@@ -32,15 +32,15 @@ class FailedRewindIT {
             herd.awaitStreaming(2, 1);
             var promoted = herd.member(2);
             var standby = herd.member(3);
-            Herd.assertDone(promoted.server().promote(Herd.LIMIT));
-            Herd.assertDone(promoted.server().converge());
-            Herd.assertDone(promoted.server().checkpoint());
+            LocalServers.assertDone(promoted.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(promoted.server().converge());
+            LocalServers.assertDone(promoted.server().checkpoint());
             herd.member(1).execute("CREATE TABLE diverged ()");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(standby.query("SELECT count(to_regclass('diverged'))"))
                             .isEqualTo("1"));
-            Herd.assertDone(standby.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
 
             assertThat(standby.server().rewindTo(promoted.asUpstream()))
                     .isInstanceOf(Outcome.TimedOut.class)
@@ -54,15 +54,15 @@ class FailedRewindIT {
             assertThat(standby.home().data().resolve("standby.signal")).exists();
             Files.delete(rewind);
             Files.createSymbolicLink(rewind, real);
-            Herd.assertDone(standby.server().rewindTo(promoted.asUpstream()));
-            Herd.assertDone(standby.server().startStandby(promoted.asUpstream()));
+            LocalServers.assertDone(standby.server().rewindTo(promoted.asUpstream()));
+            LocalServers.assertDone(standby.server().startStandby(promoted.asUpstream()));
             herd.awaitStreaming(3, 2);
         }
     }
 
     /** Returns the directory that the links point into. */
     private static Path linkPrograms(Path bin) throws IOException {
-        var installed = ((Programs.Search.Found) Programs.find(Herd.PROGRAMS, Optional.empty()))
+        var installed = ((Programs.Search.Found) Programs.find(LocalServers.PROGRAMS, Optional.empty()))
                 .programs()
                 .directory();
         Files.setPosixFilePermissions(bin, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class FencedSiteIT {
     @Test
     void aPrimaryThatCrashedWithManySavepointsOpenCanBeRead() throws Exception {
-        try (var herd = Herd.streaming(1)) {
+        try (var herd = LocalServers.streaming(1)) {
             var primary = herd.member(1);
             primary.execute("CREATE TABLE saved AS SELECT 0 AS n");
             try (var batch = primary.superuser();
@@ -23,12 +23,12 @@ class FencedSiteIT {
                 statement.execute("BEGIN;" + "SAVEPOINT s; INSERT INTO saved VALUES (1);".repeat(100));
                 primary.execute("CHECKPOINT");
                 primary.execute("INSERT INTO saved VALUES (2)");
-                Herd.assertDone(primary.server().kill());
+                LocalServers.assertDone(primary.server().kill());
             }
 
             var fenced = herd.declare(1, Map.of("site_record", "1,fenced"));
-            Herd.assertDone(fenced.server().startAlone());
-            Herd.awaitState(fenced, ServerState.RUNNING);
+            LocalServers.assertDone(fenced.server().startDetached());
+            LocalServers.awaitState(fenced, ServerState.RUNNING);
 
             assertThat(fenced.query("SELECT pg_is_in_recovery() || ' ' || sum(n) FROM saved"))
                     .isEqualTo("true 2");
@@ -37,7 +37,7 @@ class FencedSiteIT {
 
     @Test
     void aRestartedStandbyOfThatPrimaryCanBeReadAsTheManualSays() throws Exception {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             primary.execute("CREATE TABLE saved AS SELECT 0 AS n");
@@ -48,15 +48,15 @@ class FencedSiteIT {
                 var replayed = "SELECT (pg_last_wal_replay_lsn() >= '%s')::text"
                         .formatted(primary.query("SELECT pg_current_wal_flush_lsn()"));
                 Eventually.asserting(
-                        Herd.LIMIT, () -> assertThat(standby.query(replayed)).isEqualTo("true"));
+                        LocalServers.LIMIT, () -> assertThat(standby.query(replayed)).isEqualTo("true"));
                 standby.execute("CHECKPOINT");
-                Herd.assertDone(primary.server().kill());
+                LocalServers.assertDone(primary.server().kill());
             }
             var bin = standby.query("SELECT setting FROM pg_config WHERE name = 'BINDIR'");
-            Herd.assertDone(standby.server().kill());
-            Herd.assertDone(standby.server().startAlone());
+            LocalServers.assertDone(standby.server().kill());
+            LocalServers.assertDone(standby.server().startDetached());
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(standby.log()
                                     .lines()
                                     .filter(line -> line.contains("consistent recovery state reached")))
@@ -72,12 +72,12 @@ class FencedSiteIT {
                     """.formatted(manual.substring(from, manual.indexOf("```", from)));
             var data = standby.home().data();
 
-            var ran = new ProgramRunner(Herd.account(), data.resolve(".."))
-                    .run(List.of("sh", "-c", script, "sh", bin, data.toString()), Herd.LIMIT);
+            var ran = new ProgramRunner(LocalServers.account(), data.resolve(".."))
+                    .run(List.of("sh", "-c", script, "sh", bin, data.toString()), LocalServers.LIMIT);
 
             assertThat(ran)
                     .isInstanceOfSatisfying(
-                            ProgramRunner.Ran.Exited.class,
+                            ProgramRunner.Result.Exited.class,
                             exited -> assertThat(exited.output().lines())
                                     .as(exited.errors())
                                     .contains("sum 2"));

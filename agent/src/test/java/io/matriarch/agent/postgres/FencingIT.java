@@ -15,13 +15,13 @@ class FencingIT {
 
     @Test
     void aKillLeavesNoProcessOfBusyBackends() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             for (var i = 0; i < 3; i++) {
                 Thread.startVirtualThread(() -> endless(herd.member(1)));
             }
             Eventually.within(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> herd.member(1)
                             .query(
                                     "SELECT count(*) >= 3 FROM pg_stat_activity WHERE query LIKE 'SELECT count(*) FROM gen%'")
@@ -32,27 +32,27 @@ class FencingIT {
 
     @Test
     void aKillEndsAStoppedPostmasterAndStoppedBackends() throws IOException, InterruptedException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             for (var process : processes(herd.member(1)).all()) {
                 signal(process.pid(), "STOP");
             }
             assertGoneAfterKill(herd.member(1));
-            Herd.assertDone(herd.member(1).server().startPrimary());
-            Herd.awaitState(herd.member(1), ServerState.RUNNING);
+            LocalServers.assertDone(herd.member(1).server().startPrimary());
+            LocalServers.awaitState(herd.member(1), ServerState.RUNNING);
         }
     }
 
     @Test
     void backendsThatOutliveTheirPostmasterAreSeenAndKilled() throws IOException, InterruptedException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var postmaster = processes(herd.member(1)).postmaster().orElseThrow();
             for (var process : processes(herd.member(1)).all()) {
                 signal(process.pid(), "STOP");
             }
             ProcessHandle.of(postmaster).orElseThrow().destroyForcibly();
-            Eventually.asserting(Herd.LIMIT, () -> {
+            Eventually.asserting(LocalServers.LIMIT, () -> {
                 assertThat(herd.member(1).report().state()).isEqualTo(ServerState.UNKNOWN);
                 assertThat(herd.member(1).report().isStopped()).isFalse();
             });
@@ -62,7 +62,7 @@ class FencingIT {
 
     @Test
     void aStoppedServerIsUnknownWithinThePatience() throws IOException, InterruptedException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             for (var process : processes(herd.member(1)).all()) {
                 signal(process.pid(), "STOP");
@@ -74,13 +74,13 @@ class FencingIT {
             for (var process : processes(herd.member(1)).all()) {
                 signal(process.pid(), "CONT");
             }
-            Herd.awaitState(herd.member(1), ServerState.RUNNING);
+            LocalServers.awaitState(herd.member(1), ServerState.RUNNING);
         }
     }
 
     @Test
     void theEndOfTheProcessIsToldAtOnceAndIsACrash() throws InterruptedException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var ended = new CountDownLatch(1);
             herd.member(1).server().onExit(ended::countDown);
@@ -88,41 +88,41 @@ class FencingIT {
             ProcessHandle.of(postmaster).orElseThrow().destroyForcibly();
             assertThat(ended.await(5, TimeUnit.SECONDS)).isTrue();
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(herd.member(1).report().state()).isEqualTo(ServerState.CRASHED));
         }
     }
 
     @Test
     void anotherAgentAdoptsTheServerAndHearsOfItsEnd() throws InterruptedException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             try (var successor = herd.member(1).afterAgentRestart()) {
                 assertThat(successor.adopt()).isTrue();
-                assertThat(successor.observe(Herd.LOOK).isWritable()).isTrue();
+                assertThat(successor.observe(LocalServers.LOOK).isWritable()).isTrue();
                 var ended = new CountDownLatch(1);
                 successor.onExit(ended::countDown);
                 var postmaster = processes(herd.member(1)).postmaster().orElseThrow();
                 ProcessHandle.of(postmaster).orElseThrow().destroyForcibly();
                 assertThat(ended.await(5, TimeUnit.SECONDS)).isTrue();
-                Herd.assertDone(successor.kill());
+                LocalServers.assertDone(successor.kill());
                 assertThat(successor.adopt()).isFalse();
-                Herd.assertDone(successor.startPrimary());
+                LocalServers.assertDone(successor.startPrimary());
             }
         }
     }
 
     @Test
     void noPasswordIsInTheArgumentsOfAProcess() {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             herd.bootstrap(1);
             var seen = new java.util.concurrent.ConcurrentLinkedQueue<String>();
             var cloned = new CountDownLatch(1);
             Thread.startVirtualThread(() -> {
-                Herd.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
+                LocalServers.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
                 cloned.countDown();
             });
-            Eventually.within(Herd.LIMIT, () -> {
+            Eventually.within(LocalServers.LIMIT, () -> {
                 ProcessHandle.allProcesses()
                         .map(process -> ServerProcesses.title(process.pid()))
                         .filter(title ->
@@ -135,13 +135,13 @@ class FencingIT {
         }
     }
 
-    private static void assertGoneAfterKill(Herd.Animal member) {
-        Herd.assertDone(member.server().kill());
+    private static void assertGoneAfterKill(LocalServers.Animal member) {
+        LocalServers.assertDone(member.server().kill());
         assertThat(processes(member).all()).isEmpty();
         assertThat(member.report().state()).isEqualTo(ServerState.STOPPED);
     }
 
-    private static void endless(Herd.Animal member) {
+    private static void endless(LocalServers.Animal member) {
         try {
             member.query("SELECT count(*) FROM generate_series(1, 100000000000)");
         } catch (AssertionError killed) {
@@ -149,7 +149,7 @@ class FencingIT {
         }
     }
 
-    private static ServerProcesses processes(Herd.Animal member) {
+    private static ServerProcesses processes(LocalServers.Animal member) {
         return new ServerProcesses(
                 member.home().data(),
                 new Waiting(io.matriarch.runtime.Ticker.system(), io.matriarch.runtime.Pause.real()));

@@ -1,16 +1,16 @@
 package io.matriarch.agent.postgres;
 
-import static io.matriarch.agent.postgres.Herd.assertDone;
+import static io.matriarch.agent.postgres.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.discard.DiscardRule;
-import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -28,19 +28,19 @@ class GivenUpIT {
 
     @Test
     void theUpstreamsDecisionsReachItOverTheReplicationConnection() throws IOException {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             var upstream = herd.member(2);
             var member = herd.member(3);
-            var nothing = GivenUp.nothing(upstream.report().system().orElseThrow());
+            var nothing = DiscardableWal.nothing(upstream.report().system().orElseThrow());
             assertDone(upstream.server().detach());
             var fork = upstream.report().position().orElseThrow();
             herd.member(1).execute("CREATE TABLE orders AS SELECT 1");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(member.query("SELECT to_regclass('orders') IS NOT NULL"))
                             .isEqualTo("t"));
-            assertDone(member.server().stop(Herd.LIMIT));
-            assertDone(upstream.server().promote(Herd.LIMIT));
+            assertDone(member.server().stop(LocalServers.LIMIT));
+            assertDone(upstream.server().promote(LocalServers.LIMIT));
             assertDone(upstream.server().converge());
 
             assertThat(assess(member, upstream))
@@ -66,9 +66,9 @@ class GivenUpIT {
             assertDone(member.server().rewindTo(upstream.asUpstream()));
             assertDone(member.server().startStandby(upstream.asUpstream()));
             herd.awaitStreaming(3, 2);
-            assertThat(member.query("SHOW " + GivenUpParameter.NAME))
+            assertThat(member.query("SHOW " + DiscardedWalParameter.NAME))
                     .as("a rewind does not copy it")
-                    .isEqualTo(GivenUpParameter.PENDING);
+                    .isEqualTo(DiscardedWalParameter.PENDING);
             assertThat(member.server().storage().relay(FIRST, upstream.asUpstream()))
                     .isInstanceOf(PostgresServer.Outcome.Failed.class);
             assertDone(member.server().storage().relay(SECOND, upstream.asUpstream()));
@@ -80,40 +80,40 @@ class GivenUpIT {
     void aPreparedTransactionIsNotDiscardedWithoutADecision() {
         var declared =
                 ClusterSettings.defaults().withParameters(new TreeMap<>(Map.of("max_prepared_transactions", "2")));
-        try (var herd = Herd.of(2, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(2, "", declared, new TreeMap<>())) {
             herd.bootstrap(1);
             herd.join(2, 1);
             var primary = herd.member(1);
             var standby = herd.member(2);
-            assertDone(primary.server().stop(Herd.LIMIT));
-            assertDone(standby.server().promote(Herd.LIMIT));
+            assertDone(primary.server().stop(LocalServers.LIMIT));
+            assertDone(standby.server().promote(LocalServers.LIMIT));
             assertDone(primary.server().startPrimary());
-            Herd.awaitState(primary, ServerState.RUNNING);
-            assertDone(primary.server().stop(Herd.LIMIT));
+            LocalServers.awaitState(primary, ServerState.RUNNING);
+            assertDone(primary.server().stop(LocalServers.LIMIT));
             assertThat(wal(assess(primary, standby)).beyondDecision()).isFalse();
 
             assertDone(primary.server().startPrimary());
-            Herd.awaitState(primary, ServerState.RUNNING);
+            LocalServers.awaitState(primary, ServerState.RUNNING);
             primary.execute("BEGIN; CREATE TABLE orders (); PREPARE TRANSACTION 'xa'");
-            assertDone(primary.server().stop(Herd.LIMIT));
+            assertDone(primary.server().stop(LocalServers.LIMIT));
 
             assertThat(wal(assess(primary, standby)).beyondDecision()).isTrue();
         }
     }
 
-    private static void publish(Herd.Animal server, GivenUp givenUp) {
+    private static void publish(LocalServers.Animal server, DiscardableWal givenUp) {
         assertDone(server.server().storage().publish(SECOND, givenUp));
         awaitPublished(server, givenUp);
     }
 
-    private static void awaitPublished(Herd.Animal server, GivenUp givenUp) {
+    private static void awaitPublished(LocalServers.Animal server, DiscardableWal givenUp) {
         Eventually.asserting(
-                Herd.LIMIT,
-                () -> assertThat(server.query("SHOW " + GivenUpParameter.NAME))
-                        .isEqualTo(GivenUpParameter.value(SECOND, givenUp)));
+                LocalServers.LIMIT,
+                () -> assertThat(server.query("SHOW " + DiscardedWalParameter.NAME))
+                        .isEqualTo(DiscardedWalParameter.value(SECOND, givenUp)));
     }
 
-    private static WalStorage.Discard assess(Herd.Animal member, Herd.Animal upstream) {
+    private static WalStorage.Discard assess(LocalServers.Animal member, LocalServers.Animal upstream) {
         var history = RecordedHistory.ofStandbyCluster(Optional.empty());
         return member.server()
                 .storage()

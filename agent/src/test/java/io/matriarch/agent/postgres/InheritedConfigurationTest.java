@@ -73,7 +73,7 @@ class InheritedConfigurationTest {
 
     @Test
     void aDetachedStandbyFetchesNoWal() throws IOException {
-        assertThat(rendered(home, new StartAs.StandbyOfNobody())).doesNotContainKey("restore_command");
+        assertThat(rendered(home, new StartAs.DetachedStandby())).doesNotContainKey("restore_command");
     }
 
     @Test
@@ -95,10 +95,10 @@ class InheritedConfigurationTest {
     void adoptedRulesAreNeitherWidenedNorNarrowed() {
         var rules = AccessRules.of(SETTINGS, "postgres", true);
 
-        assertThat(rules.hostBased("local all all trust\nhost all postgres 10.1.0.0/16 md5", false))
+        assertThat(rules.hbaText("local all all trust\nhost all postgres 10.1.0.0/16 md5", false))
                 .endsWith("host all postgres 10.1.0.0/16 md5\n")
                 .doesNotContain("reject", "peer", "192.168");
-        assertThat(rules.hostBased("local all all md5\nlocal all all trust", false))
+        assertThat(rules.hbaText("local all all md5\nlocal all all trust", false))
                 .containsSubsequence("peer map=matriarch", "md5");
     }
 
@@ -112,7 +112,7 @@ class InheritedConfigurationTest {
                         new TreeMap<>()),
                 home.sockets(),
                 home.secrets().resolve("pgpass"),
-                Configuration.NOBODY,
+                Configuration.NO_STANDBYS,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

@@ -20,7 +20,7 @@ final class IntegrityIT {
     @Test
     void walThatTheRepositoryLosesIsArchivedAgainOrElseAsksForABackup() throws IOException {
         try (var cluster = new JobFixture()) {
-            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            LocalServers.assertDone(cluster.backUp(BackupType.FULL));
             var segment = cluster.archiveSegment();
             cluster.archiveSegment();
             var file = cluster.stored(segment + "-");
@@ -39,14 +39,14 @@ final class IntegrityIT {
                     health -> health.gaps().equals(List.of(new ArchiveHealth.Gap("repo1", segment, true)))
                             && health.backupNeeded().isPresent());
 
-            Herd.assertDone(cluster.backUp(BackupType.INCR));
+            LocalServers.assertDone(cluster.backUp(BackupType.INCR));
             await(
                     cluster,
                     health -> health.gaps().equals(List.of(new ArchiveHealth.Gap("repo1", segment, false)))
                             && health.backupNeeded().isEmpty());
 
             var location = cluster.primary.home().directory().resolve("later");
-            new ServerFiles(Herd.account()).directory(location);
+            new ServerFiles(LocalServers.account()).directory(location);
             cluster.primary.execute(
                     "CREATE TABLESPACE later LOCATION '%s'".formatted(location),
                     "CREATE UNLOGGED TABLE hot TABLESPACE later AS SELECT 1",
@@ -57,7 +57,7 @@ final class IntegrityIT {
             assertThat(cluster.primary.home().data().resolve(cluster.fileOf("hot")))
                     .hasSize(8192);
 
-            new ServerFiles(Herd.account())
+            new ServerFiles(LocalServers.account())
                     .deleteTree(cluster.primary.home().directory().resolve("backup"));
             await(
                     cluster,
@@ -69,8 +69,8 @@ final class IntegrityIT {
     @Test
     void aDamagedPageFailsTheBackupWhichExpiresNothingUntilACheckFindsTheServerSound() throws IOException {
         try (var cluster = new JobFixture()) {
-            Herd.assertDone(cluster.backUp(BackupType.FULL));
-            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            LocalServers.assertDone(cluster.backUp(BackupType.FULL));
+            LocalServers.assertDone(cluster.backUp(BackupType.FULL));
             var sound = cluster.look().backups();
             JobFixture.flipByte(cluster.primary.home().data().resolve(cluster.fileOf("ledger")));
 
@@ -87,7 +87,7 @@ final class IntegrityIT {
             cluster.primary.execute("DROP TABLE ledger", "CHECKPOINT");
             assertThat(cluster.run(new SideJob.Check()).problem()).isEmpty();
             cluster.work.order(new JobOrders(List.of(), List.of(), List.of(), true, List.of()));
-            Herd.assertDone(cluster.backUp(BackupType.INCR));
+            LocalServers.assertDone(cluster.backUp(BackupType.INCR));
             await(
                     cluster,
                     health -> health.damagedBackups().isEmpty()
@@ -95,7 +95,7 @@ final class IntegrityIT {
             assertThat(cluster.look().backups()).as("while a copy is restored").containsAll(sound);
             cluster.work.order(JobOrders.NONE);
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(cluster.look().backups())
                             .doesNotContain(sound.getFirst())
                             .contains(sound.getLast()));
@@ -128,7 +128,7 @@ final class IntegrityIT {
     private static void await(JobFixture cluster, Predicate<ArchiveHealth> expected) {
         cluster.look();
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(cluster.report.archive().filter(expected))
                         .as("%s", cluster.report)
                         .isPresent());

@@ -20,7 +20,7 @@ import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.BundleSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DrillSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -50,16 +50,16 @@ public final class JobFixture implements AutoCloseable {
             Optional.of(1),
             Optional.empty());
 
-    final Herd herd = Herd.of(
+    final LocalServers herd = LocalServers.of(
             1,
             "",
             ClusterSettings.defaults()
                     .withParameters(new TreeMap<>(Map.of("max_prepared_transactions", "2")))
-                    .withPeriphery(Periphery.NONE.withBackups(Optional.of(ENCRYPTED))),
+                    .withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(ENCRYPTED))),
             new TreeMap<>(),
             new BackupSecrets(Optional.empty(), Optional.of(new Secret("right-key"))));
-    public final Herd.Animal primary = herd.member(1);
-    public final Backrest backups = new Backrest(primary.home(), Herd.account(), Ticker.system());
+    public final LocalServers.Animal primary = herd.member(1);
+    public final Backrest backups = new Backrest(primary.home(), LocalServers.account(), Ticker.system());
     final IntegrityWork work = backups.integrity().orElseThrow();
     volatile IntegrityReport report = IntegrityReport.NONE;
     private int jobs;
@@ -78,7 +78,7 @@ public final class JobFixture implements AutoCloseable {
     }
 
     ArchiveReport look() {
-        return backups.look(primary.settings(), true);
+        return backups.inspect(primary.settings(), true);
     }
 
     public JobResult drill(boolean oldest, String... assertions) {

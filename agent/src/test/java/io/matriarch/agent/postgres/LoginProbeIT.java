@@ -12,7 +12,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.RoleSpec;
@@ -41,8 +41,8 @@ class LoginProbeIT {
     private static final RoleName APP = new RoleName("app");
     private static final Duration RTO = Duration.ofSeconds(9);
 
-    private final Herd herd = Herd.streaming(1);
-    private final Herd.Animal member = herd.member(1);
+    private final LocalServers herd = LocalServers.streaming(1);
+    private final LocalServers.Animal member = herd.member(1);
     private final Map<String, String> conditions = new TreeMap<>();
     private final AtomicLong nanos = new AtomicLong();
     private final LoginProbe probe = new LoginProbe(
@@ -73,13 +73,13 @@ class LoginProbeIT {
         var frozen = postmaster();
         Signal.STOP.send(frozen);
         Eventually.within(
-                Herd.LIMIT, () -> Processes.alive(frozen).orElseThrow().isStopped());
+                LocalServers.LIMIT, () -> Processes.alive(frozen).orElseThrow().isStopped());
         assertThat(probeTwice()).contains("new connections fail: the postmaster is frozen");
         restart();
         assertThat(probeTwice()).isEmpty();
 
         Signal.TERM.send(postmaster());
-        Eventually.within(Herd.LIMIT, () -> member.log().contains("smart shutdown"));
+        Eventually.within(LocalServers.LIMIT, () -> member.log().contains("smart shutdown"));
         assertThat(probeTwice().orElseThrow()).contains("shutting down");
         restart();
 
@@ -131,7 +131,7 @@ class LoginProbeIT {
         for (var session : sessions) {
             session.close();
         }
-        Eventually.asserting(Herd.LIMIT, () -> member.execute("select"));
+        Eventually.asserting(LocalServers.LIMIT, () -> member.execute("select"));
         var oid = member.query("select oid from pg_database where datname = 'postgres'");
         Files.delete(member.home().data().resolve("base/" + oid + "/pg_filenode.map"));
         assertThat(probeTwice()).as("one damaged database").isEmpty();
@@ -187,9 +187,9 @@ class LoginProbeIT {
     }
 
     private void restart() {
-        Herd.assertDone(member.server().kill());
-        Herd.assertDone(member.server().startPrimary());
-        Herd.awaitState(member, ServerState.RUNNING);
+        LocalServers.assertDone(member.server().kill());
+        LocalServers.assertDone(member.server().startPrimary());
+        LocalServers.awaitState(member, ServerState.RUNNING);
         started++;
     }
 
@@ -201,9 +201,9 @@ class LoginProbeIT {
                 PoolMode.TRANSACTION,
                 List.of(PoolerSpec.PooledDatabase.of(new DatabaseName("shop"))),
                 List.of(new PoolerSpec.PooledUser(APP, Optional.empty(), Optional.empty())));
-        var settings = Herd.declared(own.cluster(), own.cluster().port(), List.of(role), List.of(), new TreeMap<>())
-                .withBounds(RTO, 0)
-                .withPeriphery(Periphery.NONE.withPooler(Optional.of(pooler)));
+        var settings = LocalServers.declared(own.cluster(), own.cluster().port(), List.of(role), List.of(), new TreeMap<>())
+                .withRtoAndRpo(RTO, 0)
+                .withPeriphery(SidecarSettings.NONE.withPooler(Optional.of(pooler)));
         return new AgentConfig(
                 own.instance(),
                 own.address(),

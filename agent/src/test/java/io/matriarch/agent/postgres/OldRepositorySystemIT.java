@@ -6,11 +6,11 @@ import io.matriarch.agent.postgres.internal.backup.BackrestFiles;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class OldRepositorySystemIT {
 
     private final JobFixture cluster = new JobFixture();
-    private final Herd.Animal primary = cluster.primary;
+    private final LocalServers.Animal primary = cluster.primary;
 
     @AfterEach
     void close() {
@@ -33,14 +33,14 @@ class OldRepositorySystemIT {
 
     @Test
     void aNewTablespaceFailsTheDryRunUntilTheBackupThatItAsksFor() throws IOException {
-        Herd.assertDone(cluster.backUp(BackupType.FULL));
+        LocalServers.assertDone(cluster.backUp(BackupType.FULL));
         var location = primary.home().directory().resolve("space");
-        new ServerFiles(Herd.account()).directory(location);
+        new ServerFiles(LocalServers.account()).directory(location);
         primary.execute("CREATE TABLESPACE later LOCATION '%s'".formatted(location), "SELECT pg_sleep(1)");
 
         assertThat(check().laterTablespace()).contains(true);
         cluster.look();
-        Eventually.asserting(Herd.LIMIT.multipliedBy(3), () -> {
+        Eventually.asserting(LocalServers.LIMIT.multipliedBy(3), () -> {
             cluster.look();
             assertThat(cluster.report
                             .archive()
@@ -48,7 +48,7 @@ class OldRepositorySystemIT {
                             .orElse(""))
                     .contains("a tablespace was created");
         });
-        Herd.assertDone(cluster.backUp(BackupType.INCR));
+        LocalServers.assertDone(cluster.backUp(BackupType.INCR));
         assertThat(check().obstacle()).isEmpty();
     }
 
@@ -57,8 +57,8 @@ class OldRepositorySystemIT {
         cluster.look();
         byHand("TZ=UTC-9", "--type=full", "backup");
 
-        Herd.assertDone(cluster.backUp(BackupType.INCR));
-        Herd.assertDone(cluster.backUp(BackupType.FULL));
+        LocalServers.assertDone(cluster.backUp(BackupType.INCR));
+        LocalServers.assertDone(cluster.backUp(BackupType.FULL));
     }
 
     @Test
@@ -75,23 +75,23 @@ class OldRepositorySystemIT {
         assertThat(cluster.drill(false).problem()).isEmpty();
     }
 
-    private Catalog check() {
-        var query = new RestoreQuery(Restoration.to(new RecoveryTarget.EndOfWal()), Optional.empty(), true);
+    private BackupCatalog check() {
+        var query = new RestoreQuery(RestoreSpec.to(new RecoveryTarget.EndOfWal()), Optional.empty(), true);
         return cluster.work.catalog(primary.settings(), true, Optional.of(query));
     }
 
     private void byHand(String zone, String... words) {
         var command = new ArrayList<>(List.of("env", zone));
         command.addAll(new BackrestFiles(primary.home()).command(primary.settings().instance().cluster(), words));
-        assertThat(new ProgramRunner(Herd.account(), primary.home().directory()).run(command, Herd.LIMIT))
+        assertThat(new ProgramRunner(LocalServers.account(), primary.home().directory()).run(command, LocalServers.LIMIT))
                 .isInstanceOfSatisfying(
-                        ProgramRunner.Ran.Exited.class,
+                        ProgramRunner.Result.Exited.class,
                         exited -> assertThat(exited.code()).as("%s", exited).isZero());
     }
 
     @Test
     void aGapIsReportedWhileOnlyAPartOfItIsArchivedAgain() throws IOException {
-        Herd.assertDone(cluster.backUp(BackupType.FULL));
+        LocalServers.assertDone(cluster.backUp(BackupType.FULL));
         cluster.look();
         var kept = cluster.archiveSegment();
         var gone = cluster.archiveSegment();
@@ -103,7 +103,7 @@ class OldRepositorySystemIT {
         cluster.look();
 
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(cluster.report.archive().map(ArchiveHealth::gaps))
                         .contains(List.of(new ArchiveHealth.Gap("repo1", kept, true))));
     }

@@ -17,7 +17,7 @@ class ParametersIT {
 
     @Test
     void noParameterKeepsAServerFromStartingAndWhatCountsLaterIsNamed() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var leader = herd.member(1);
             var standby = herd.member(2);
             assertThat(leader.query("SELECT string_agg(name, ',' ORDER BY name) FROM pg_settings WHERE context ="
@@ -43,12 +43,12 @@ class ParametersIT {
             // A standby starts with what its primary has, until that one has less.
             var ofStandby = declare(standby, "max_connections", "50");
             assertThat(ofStandby.held()).containsExactly("max_connections");
-            assertThat(ofStandby.waits()).isFalse();
+            assertThat(ofStandby.awaitsRestart()).isFalse();
             restart(standby, leader);
             assertThat(standby.query("SHOW max_connections")).isEqualTo("100");
             assertThat(declare(leader, "max_connections", "50").pending()).containsEntry("max_connections", "100");
-            Herd.assertDone(leader.server().stop(Herd.LIMIT));
-            Herd.assertDone(leader.server().startPrimary());
+            LocalServers.assertDone(leader.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(leader.server().startPrimary());
             herd.awaitStreaming(2, 1);
             restart(standby, leader);
             herd.awaitStreaming(2, 1);
@@ -66,31 +66,31 @@ class ParametersIT {
         }
     }
 
-    private static void restart(Herd.Animal standby, Herd.Animal leader) {
-        Herd.assertDone(standby.server().stop(Herd.LIMIT));
-        Herd.assertDone(standby.server().startStandby(leader.asUpstream()));
-        Herd.awaitState(standby, ServerState.RUNNING);
+    private static void restart(LocalServers.Animal standby, LocalServers.Animal leader) {
+        LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
+        LocalServers.assertDone(standby.server().startStandby(leader.asUpstream()));
+        LocalServers.awaitState(standby, ServerState.RUNNING);
     }
 
     /** What the server says once it has read them. */
-    private static ParameterReport declare(Herd.Animal animal, String... namesAndValues) {
+    private static ParameterReport declare(LocalServers.Animal animal, String... namesAndValues) {
         var settings = declared(animal, namesAndValues);
-        Herd.assertDone(animal.server().reconfigure(animal.settings().withCluster(settings)));
+        LocalServers.assertDone(animal.server().reconfigure(animal.settings().withCluster(settings)));
         Eventually.asserting(
-                Herd.LIMIT, () -> assertThat(said(animal).isOf(settings)).isTrue());
+                LocalServers.LIMIT, () -> assertThat(said(animal).isOf(settings)).isTrue());
         return said(animal);
     }
 
-    private static ParameterReport said(Herd.Animal animal) {
+    private static ParameterReport said(LocalServers.Animal animal) {
         return animal.report().parameters().orElseThrow();
     }
 
-    private static ClusterSettings declared(Herd.Animal animal, String... namesAndValues) {
+    private static ClusterSettings declared(LocalServers.Animal animal, String... namesAndValues) {
         var parameters = new TreeMap<String, String>();
         for (var i = 0; i < namesAndValues.length; i += 2) {
             parameters.put(namesAndValues[i], namesAndValues[i + 1]);
         }
         var before = animal.settings().cluster();
-        return Herd.declared(before, before.port(), List.of(), List.of(), parameters);
+        return LocalServers.declared(before, before.port(), List.of(), List.of(), parameters);
     }
 }

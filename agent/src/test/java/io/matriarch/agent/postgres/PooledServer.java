@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 /** One real server for the tests of other packages. */
 public final class PooledServer implements AutoCloseable {
 
-    private final Herd herd = Herd.streaming(1);
+    private final LocalServers herd = LocalServers.streaming(1);
 
     public InetSocketAddress address() {
         var settings = herd.member(1).settings();

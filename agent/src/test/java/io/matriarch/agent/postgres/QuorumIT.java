@@ -42,9 +42,9 @@ class QuorumIT {
             count(herd, 1, new Epoch(2), false, 2, 3);
             assertThat(holdsCommit(herd, 1)).as("the standbys are of epoch 1").isTrue();
 
-            Herd.assertDone(herd.member(2).server().follow(upstream(herd, 1, new Epoch(2))));
+            LocalServers.assertDone(herd.member(2).server().follow(upstream(herd, 1, new Epoch(2))));
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(acknowledges(herd, 1)).isTrue());
+                    LocalServers.LIMIT, () -> assertThat(acknowledges(herd, 1)).isTrue());
         }
     }
 
@@ -53,15 +53,15 @@ class QuorumIT {
         try (var herd = following(3, FIRST)) {
             count(herd, 1, FIRST, true, 2, 3);
             assertThat(acknowledges(herd, 1)).isTrue();
-            Herd.assertDone(herd.member(2).server().detach());
-            Herd.assertDone(herd.member(3).server().detach());
+            LocalServers.assertDone(herd.member(2).server().detach());
+            LocalServers.assertDone(herd.member(3).server().detach());
             assertThat(receivers(herd, 2)).isEqualTo("0");
 
             var position = herd.member(2).report().position();
             assertThat(holdsCommit(herd, 1)).isTrue();
             assertThat(herd.member(2).report().position()).isEqualTo(position);
             // Also when it is told anew of its settings, as by an apply.
-            Herd.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
+            LocalServers.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
             assertThat(holdsCommit(herd, 1)).isTrue();
             assertThat(receivers(herd, 2)).isEqualTo("0");
         }
@@ -71,10 +71,10 @@ class QuorumIT {
     void aDetachedStandbyIsOfNoUseToItsOldLeaderWhenItComesBackLater() {
         try (var herd = following(3, FIRST)) {
             count(herd, 1, FIRST, true, 2, 3);
-            Herd.assertDone(herd.member(2).server().detach());
-            Herd.assertDone(herd.member(3).server().detach());
+            LocalServers.assertDone(herd.member(2).server().detach());
+            LocalServers.assertDone(herd.member(3).server().detach());
             // It follows the leader of a later epoch, which by mistake is the old one still.
-            Herd.assertDone(herd.member(2).server().follow(upstream(herd, 1, new Epoch(2))));
+            LocalServers.assertDone(herd.member(2).server().follow(upstream(herd, 1, new Epoch(2))));
             herd.awaitStreaming(2, 1);
             assertThat(holdsCommit(herd, 1)).isTrue();
         }
@@ -85,19 +85,19 @@ class QuorumIT {
         try (var herd = following(3, FIRST)) {
             count(herd, 1, FIRST, true, 2, 3);
             assertThat(acknowledges(herd, 1)).isTrue();
-            Herd.assertDone(herd.member(2).server().detach());
-            Herd.assertDone(herd.member(3).server().detach());
+            LocalServers.assertDone(herd.member(2).server().detach());
+            LocalServers.assertDone(herd.member(3).server().detach());
 
             var epoch = new Epoch(2);
-            assertThat(herd.member(2).server().count(epoch, set(herd, 3), false).barrier())
+            assertThat(herd.member(2).server().setSynchronousStandbys(epoch, set(herd, 3), false).barrier())
                     .as("it is no primary yet")
                     .isEmpty();
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             assertThat(holdsCommit(herd, 2)).as("nobody streams yet").isTrue();
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(3).server().follow(upstream(herd, 2, epoch)));
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(3).server().follow(upstream(herd, 2, epoch)));
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(acknowledges(herd, 2)).isTrue());
+                    LocalServers.LIMIT, () -> assertThat(acknowledges(herd, 2)).isTrue());
         }
     }
 
@@ -106,17 +106,17 @@ class QuorumIT {
     void aStandbyThatWaitedForNobodyIsNotReadyUntilItsCheckpointerKnows() throws Exception {
         try (var herd = following(2, FIRST)) {
             var standby = herd.member(2).server();
-            Herd.assertDone(standby.count(FIRST, StandbySet.NONE, false).outcome());
+            LocalServers.assertDone(standby.setSynchronousStandbys(FIRST, StandbySet.NONE, false).outcome());
             herd.member(2).execute("CHECKPOINT");
             var checkpointer = checkpointer(herd, 2);
             FencingIT.signal(checkpointer, "STOP");
-            var late = standby.count(new Epoch(2), set(herd, 1), false).outcome();
-            var stillLate = standby.count(new Epoch(2), set(herd, 1), false).outcome();
+            var late = standby.setSynchronousStandbys(new Epoch(2), set(herd, 1), false).outcome();
+            var stillLate = standby.setSynchronousStandbys(new Epoch(2), set(herd, 1), false).outcome();
             FencingIT.signal(checkpointer, "CONT");
 
             assertThat(List.of(late, stillLate)).hasOnlyElementsOfType(Outcome.TimedOut.class);
-            Eventually.asserting(Herd.LIMIT, () -> count(herd, 2, new Epoch(2), false, 1));
-            Herd.assertDone(standby.promote(Duration.ofSeconds(10)));
+            Eventually.asserting(LocalServers.LIMIT, () -> count(herd, 2, new Epoch(2), false, 1));
+            LocalServers.assertDone(standby.promote(Duration.ofSeconds(10)));
             assertThat(holdsCommit(herd, 2)).isTrue();
         }
     }
@@ -124,19 +124,19 @@ class QuorumIT {
     @Test
     void aStandbyThatHasAlwaysWaitedIsPromotedWithALateCheckpointer() throws Exception {
         try (var herd = following(2, FIRST)) {
-            Herd.assertDone(herd.member(2)
+            LocalServers.assertDone(herd.member(2)
                     .server()
                     .follow(new Upstream(
                             herd.member(1).settings().instance().value(),
                             herd.member(1).settings().address(),
                             herd.member(1).settings().cluster().port())));
             count(herd, 2, FIRST, false, 1);
-            Herd.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
+            LocalServers.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
             var checkpointer = checkpointer(herd, 2);
             FencingIT.signal(checkpointer, "STOP");
             try {
                 count(herd, 2, new Epoch(2), false, 1);
-                Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+                LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
                 assertThat(holdsCommit(herd, 2)).isTrue();
             } finally {
                 FencingIT.signal(checkpointer, "CONT");
@@ -153,7 +153,7 @@ class QuorumIT {
                     () -> count(herd, 1, new Epoch(2), true, 2), Thread::startVirtualThread);
             try {
                 Eventually.within(
-                        Herd.LIMIT,
+                        LocalServers.LIMIT,
                         () -> herd.member(1)
                                 .query("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'CheckpointStart'")
                                 .equals("1"));
@@ -185,12 +185,12 @@ class QuorumIT {
             assertThat((Throwable) statement.getWarnings()).hasMessageContaining("must be vacuumed");
             count(herd, 1, FIRST, true, 2);
 
-            Herd.assertDone(primary.server().commit());
-            Herd.assertDone(primary.server().commit(FIRST, set(herd, 2)));
+            LocalServers.assertDone(primary.server().commit());
+            LocalServers.assertDone(primary.server().commit(FIRST, set(herd, 2)));
         }
     }
 
-    private static long checkpointer(Herd herd, int seq) {
+    private static long checkpointer(LocalServers herd, int seq) {
         return Long.parseLong(
                 herd.member(seq).query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"));
     }
@@ -201,19 +201,19 @@ class QuorumIT {
         try (var herd = following(2, FIRST)) {
             count(herd, 1, FIRST, true, 2);
             var standby = herd.member(2).server();
-            Herd.assertDone(standby.follow(upstream(herd, 1, FIRST).asPrimary()));
+            LocalServers.assertDone(standby.follow(upstream(herd, 1, FIRST).asPrimary()));
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(
                                     herd.member(2)
                                             .query(
                                                     "SELECT count(*) FROM pg_stat_wal_receiver WHERE conninfo LIKE '%target_session_attrs=primary%'"))
                             .isEqualTo("1"));
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(acknowledges(herd, 1)).isTrue());
+                    LocalServers.LIMIT, () -> assertThat(acknowledges(herd, 1)).isTrue());
 
-            Herd.assertDone(standby.count(new Epoch(2), StandbySet.NONE, false).outcome());
-            Herd.assertDone(standby.promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(standby.setSynchronousStandbys(new Epoch(2), StandbySet.NONE, false).outcome());
+            LocalServers.assertDone(standby.promote(Duration.ofSeconds(10)));
             assertThat(acknowledges(herd, 2)).isTrue();
         }
     }
@@ -221,8 +221,8 @@ class QuorumIT {
     @Test
     void aStandbyThatComesToLeadUntoldAcknowledgesNothing() {
         try (var herd = following(2, FIRST)) {
-            Herd.assertDone(herd.member(2).server().detach());
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().detach());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             assertThat(holdsCommit(herd, 2)).isTrue();
         }
     }
@@ -238,10 +238,10 @@ class QuorumIT {
                             "ALTER SYSTEM SET synchronous_commit = 'off'",
                             "ALTER SYSTEM SET work_mem = '5MB'",
                             "SELECT pg_reload_conf()");
-            Eventually.asserting(Herd.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEmpty());
+            Eventually.asserting(LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEmpty());
 
             herd.member(1).report();
-            Eventually.asserting(Herd.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
+            Eventually.asserting(LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
             assertThat(herd.member(1).home().data().resolve("postgresql.auto.conf"))
                     .content()
                     .doesNotContain("synchronous_");
@@ -255,11 +255,11 @@ class QuorumIT {
             count(herd, 1, FIRST, true, 2);
             var server = herd.member(1).afterAgentRestart();
             server.adopt();
-            Herd.assertDone(server.reconfigure(herd.member(1).settings()));
+            LocalServers.assertDone(server.reconfigure(herd.member(1).settings()));
             assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")");
-            Herd.assertDone(server.stop(Duration.ofSeconds(10)));
-            Herd.assertDone(server.startPrimary());
-            Eventually.asserting(Herd.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
+            LocalServers.assertDone(server.stop(Duration.ofSeconds(10)));
+            LocalServers.assertDone(server.startPrimary());
+            Eventually.asserting(LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
             server.close();
         }
     }
@@ -271,7 +271,7 @@ class QuorumIT {
             var counted = count(herd, 1, FIRST, false, 2, 3);
             var barrier = counted.barrier().orElseThrow();
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(herd.member(1).report().standbys())
                             .extracting(link -> link.flushed().orElseThrow())
                             .hasSize(2)
@@ -284,25 +284,25 @@ class QuorumIT {
         try (var herd = following(2, FIRST)) {
             count(herd, 1, FIRST, true, 2);
             var server = herd.member(1).server();
-            Herd.assertDone(server.commit());
-            Herd.assertDone(server.commit(FIRST, set(herd, 2)));
+            LocalServers.assertDone(server.commit());
+            LocalServers.assertDone(server.commit(FIRST, set(herd, 2)));
             assertThat(server.commit(new Epoch(2), set(herd, 2)))
                     .as("PostgreSQL counts by another epoch")
                     .isInstanceOf(Outcome.Failed.class);
 
-            Herd.assertDone(herd.member(2).server().detach());
-            var canary = CompletableFuture.supplyAsync(
+            LocalServers.assertDone(herd.member(2).server().detach());
+            var heartbeat = CompletableFuture.supplyAsync(
                     () -> server.commit(FIRST, set(herd, 2)), Executors.newVirtualThreadPerTaskExecutor());
             Eventually.within(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> herd.member(1)
                             .query("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
                             .equals("1"));
-            assertThat(canary).isNotDone();
-            Herd.assertDone(server.commit());
+            assertThat(heartbeat).isNotDone();
+            LocalServers.assertDone(server.commit());
 
             herd.member(1).query("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
-            assertThat(canary.get(10, TimeUnit.SECONDS))
+            assertThat(heartbeat.get(10, TimeUnit.SECONDS))
                     .as("who was not waited for to the end has not acknowledged")
                     .isInstanceOf(Outcome.Failed.class);
         }
@@ -321,7 +321,7 @@ class QuorumIT {
             for (var process : processes.all()) {
                 FencingIT.signal(process.pid(), "CONT");
             }
-            Herd.assertDone(herd.member(2).server().detach());
+            LocalServers.assertDone(herd.member(2).server().detach());
         }
     }
 
@@ -330,9 +330,9 @@ class QuorumIT {
         try (var herd = following(2, FIRST)) {
             var passwords = herd.member(2).home().secrets().resolve("pgpass");
             assertThat(Files.readString(passwords)).isNotEmpty();
-            Herd.assertDone(herd.member(2).server().detach());
+            LocalServers.assertDone(herd.member(2).server().detach());
             assertThat(Files.readString(passwords)).isEmpty();
-            Herd.assertDone(herd.member(2).server().follow(upstream(herd, 1, FIRST)));
+            LocalServers.assertDone(herd.member(2).server().follow(upstream(herd, 1, FIRST)));
             herd.awaitStreaming(2, 1);
         }
     }
@@ -349,22 +349,22 @@ class QuorumIT {
             bystander.setAutoCommit(false);
             bystander.createStatement().execute("SELECT 1");
             herd.member(1).execute("ALTER TABLE writes ADD remark text");
-            Eventually.within(Herd.LIMIT, () -> standby.report().replayIsBlocked());
+            Eventually.within(LocalServers.LIMIT, () -> standby.report().replayIsBlocked());
 
             var second = new Epoch(2);
             var leader = upstream(herd, 1, second);
             count(herd, 1, second, true, 2, 3);
-            Herd.assertDone(standby.server().follow(leader));
-            Herd.assertDone(herd.member(3).server().follow(leader));
-            Eventually.within(Herd.LIMIT, () -> acknowledges(herd, 1));
-            assertThat(standby.server().fitFor(leader))
+            LocalServers.assertDone(standby.server().follow(leader));
+            LocalServers.assertDone(herd.member(3).server().follow(leader));
+            Eventually.within(LocalServers.LIMIT, () -> acknowledges(herd, 1));
+            assertThat(standby.server().compareWith(leader))
                     .as("the other standby acknowledges")
                     .isEqualTo(new Fit.CanStream());
 
-            Herd.assertDone(herd.member(3).server().detach());
+            LocalServers.assertDone(herd.member(3).server().detach());
             assertThat(holdsCommit(herd, 1)).isTrue();
-            assertThat(standby.server().fitFor(leader)).isEqualTo(new Fit.BlocksCommits());
-            Herd.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
+            assertThat(standby.server().compareWith(leader)).isEqualTo(new Fit.BlocksCommits());
+            LocalServers.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
             Eventually.within(Duration.ofSeconds(10), () -> acknowledges(herd, 1));
             assertThat(blocker.isValid(5)).isFalse();
             assertThat(bystander.isValid(5)).isTrue();
@@ -378,37 +378,37 @@ class QuorumIT {
             standby.execute("SELECT pg_wal_replay_pause()");
             herd.member(2).execute("SELECT pg_wal_replay_pause()");
             assertThat(acknowledges(herd, 1)).isTrue();
-            Herd.assertDone(standby.server().detach());
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(1).server().stop(Herd.LIMIT));
+            LocalServers.assertDone(standby.server().detach());
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(1).server().stop(LocalServers.LIMIT));
 
             var second = new Epoch(2);
             var leader = upstream(herd, 2, second);
             count(herd, 2, second, false, 3);
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(standby.server().follow(leader));
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(standby.server().follow(leader));
             assertThat(holdsCommit(herd, 2)).isTrue();
-            assertThat(standby.server().fitFor(leader)).isEqualTo(new Fit.BlocksCommits());
-            Herd.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
+            assertThat(standby.server().compareWith(leader)).isEqualTo(new Fit.BlocksCommits());
+            LocalServers.assertDone(standby.server().follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
             Eventually.within(Duration.ofSeconds(10), () -> acknowledges(herd, 2));
         }
     }
 
-    private static Herd following(int size, Epoch epoch) {
-        var herd = Herd.of(size);
+    private static LocalServers following(int size, Epoch epoch) {
+        var herd = LocalServers.of(size);
         try {
             herd.bootstrap(1);
             for (var seq = 2; seq <= size; seq++) {
                 var leader = upstream(herd, 1, epoch);
-                Herd.assertDone(herd.member(seq).server().cloneFrom(leader, progress -> {}));
-                Herd.assertDone(herd.member(seq).server().startStandby(leader));
+                LocalServers.assertDone(herd.member(seq).server().cloneFrom(leader, progress -> {}));
+                LocalServers.assertDone(herd.member(seq).server().startStandby(leader));
                 herd.awaitStreaming(seq, 1);
             }
             herd.member(1).execute("CREATE TABLE writes (at timestamptz)");
             for (var seq = 2; seq <= size; seq++) {
                 var standby = herd.member(seq);
                 Eventually.within(
-                        Herd.LIMIT,
+                        LocalServers.LIMIT,
                         () -> standby.query("SELECT to_regclass('writes') IS NOT NULL")
                                 .equals("t"));
             }
@@ -419,45 +419,45 @@ class QuorumIT {
         }
     }
 
-    private static Upstream upstream(Herd herd, int seq, Epoch epoch) {
+    private static Upstream upstream(LocalServers herd, int seq, Epoch epoch) {
         var plain = herd.member(seq).asUpstream();
         return new Upstream(plain.instance(), plain.address(), plain.port(), Optional.of(epoch));
     }
 
-    private static StandbySet set(Herd herd, int... standbys) {
+    private static StandbySet set(LocalServers herd, int... standbys) {
         List<InstanceId> ids = IntStream.of(standbys)
                 .mapToObj(seq -> herd.member(seq).settings().instance())
                 .toList();
         return StandbySet.of(ids);
     }
 
-    private static PostgresServer.Counted count(Herd herd, int seq, Epoch epoch, boolean first, int... standbys) {
-        var counted = herd.member(seq).server().count(epoch, set(herd, standbys), first);
-        Herd.assertDone(counted.outcome());
+    private static PostgresServer.Counted count(LocalServers herd, int seq, Epoch epoch, boolean first, int... standbys) {
+        var counted = herd.member(seq).server().setSynchronousStandbys(epoch, set(herd, standbys), first);
+        LocalServers.assertDone(counted.outcome());
         return counted;
     }
 
-    private static boolean acknowledges(Herd herd, int seq) {
+    private static boolean acknowledges(LocalServers herd, int seq) {
         return unansweredBackend(herd.member(seq), Duration.ofSeconds(10)).isEmpty();
     }
 
     /** Whether a commit is unanswered after a second because it waits for a standby, and not because the server is slow. */
-    private static boolean holdsCommit(Herd herd, int seq) {
+    private static boolean holdsCommit(LocalServers herd, int seq) {
         var member = herd.member(seq);
         var backend = unansweredBackend(member, QUICK);
         backend.ifPresent(pid -> Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(member.query("SELECT wait_event FROM pg_stat_activity WHERE pid = " + pid))
                         .isEqualTo("SyncRep")));
         return backend.isPresent();
     }
 
     /** Writes a row; the process id of the backend if it does not answer. The time-out begins after the login. */
-    private static Optional<Integer> unansweredBackend(Herd.Animal member, Duration timeout) {
+    private static Optional<Integer> unansweredBackend(LocalServers.Animal member, Duration timeout) {
         var settings = member.settings();
         var url = "jdbc:postgresql://" + settings.address() + ":"
-                + settings.cluster().port() + "/postgres?socketTimeout=" + Herd.LIMIT.toSeconds();
-        try (var connection = DriverManager.getConnection(url, "postgres", Herd.SUPERUSER_PASSWORD.value());
+                + settings.cluster().port() + "/postgres?socketTimeout=" + LocalServers.LIMIT.toSeconds();
+        try (var connection = DriverManager.getConnection(url, "postgres", LocalServers.SUPERUSER_PASSWORD.value());
                 var statement = connection.createStatement()) {
             var pid = connection.unwrap(PGConnection.class).getBackendPID();
             connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
@@ -479,11 +479,11 @@ class QuorumIT {
         }
     }
 
-    private static String receivers(Herd herd, int seq) {
+    private static String receivers(LocalServers herd, int seq) {
         return herd.member(seq).query("SELECT count(*) FROM pg_stat_wal_receiver");
     }
 
-    private static String waitsFor(Herd herd, int seq) {
+    private static String waitsFor(LocalServers herd, int seq) {
         return herd.member(seq).query("SHOW synchronous_standby_names");
     }
 }

@@ -9,7 +9,7 @@ import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class RejoinIT {
                             "SELECT pg_drop_replication_slot('pg_herd_1')",
                             "SELECT pg_create_physical_replication_slot('pg_herd_1', true)",
                             "CHECKPOINT");
-            Herd.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(1).server().kill());
             rewindsAndStreams(herd);
         }
     }
@@ -60,15 +60,15 @@ class RejoinIT {
             former.execute("CHECKPOINT");
             writeSegments(former, 1);
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(leader.server().promote(Herd.LIMIT));
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(leader.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(leader.server().converge());
             leader.execute("INSERT INTO t VALUES ('new')", "CHECKPOINT");
             former.execute("INSERT INTO t VALUES ('lost')");
-            Herd.assertDone(former.server().kill());
+            LocalServers.assertDone(former.server().kill());
             var leadersWal = leader.home().data().resolve("pg_wal");
             assertThat(leadersWal.resolve(common.getFileName())).exists();
-            Herd.account().own(Files.copy(common, wal.resolve("0000000100000000000000F0")));
-            Herd.account().own(Files.copy(common, leadersWal.resolve("0000000200000000000000F0")));
+            LocalServers.account().own(Files.copy(common, wal.resolve("0000000100000000000000F0")));
+            LocalServers.account().own(Files.copy(common, leadersWal.resolve("0000000200000000000000F0")));
             if (damaged) {
                 var bytes = Files.readAllBytes(common);
                 bytes[70] ^= 1;
@@ -95,15 +95,15 @@ class RejoinIT {
         try (var herd = herd(ClusterSettings.defaults())) {
             var former = herd.member(1);
             var leader = herd.member(2);
-            Herd.assertDone(leader.server().promote(Herd.LIMIT));
+            LocalServers.assertDone(leader.server().promote(LocalServers.LIMIT));
             leader.execute("INSERT INTO t VALUES ('new')", "CHECKPOINT");
             former.execute("INSERT INTO t VALUES ('lost')");
-            Herd.assertDone(former.server().kill());
+            LocalServers.assertDone(former.server().kill());
             var start = "SELECT restart_lsn FROM pg_replication_slots WHERE slot_name = ";
             var beforePromotion = leader.query(start + "'matriarch_promotion'");
 
-            Herd.assertDone(former.server().rewindTo(leader.asUpstream()));
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(former.server().rewindTo(leader.asUpstream()));
+            LocalServers.assertDone(leader.server().converge());
 
             assertThat(leader.query(start + "'pg_herd_1'")).isEqualTo(beforePromotion);
         }
@@ -116,7 +116,7 @@ class RejoinIT {
             assertThat(herd.member(2).query("SELECT string_agg(slot_name, ',') FROM pg_replication_slots"))
                     .isEqualTo("pg_herd_1");
             var common = herd.member(1).query("SELECT pg_walfile_name(checkpoint_lsn) FROM pg_control_checkpoint()");
-            Herd.assertDone(herd.member(1).server().stop(Herd.LIMIT));
+            LocalServers.assertDone(herd.member(1).server().stop(LocalServers.LIMIT));
             assertThat(herd.member(1).home().data().resolve("pg_wal").resolve(common))
                     .doesNotExist();
             rewindsAndStreams(herd);
@@ -131,8 +131,8 @@ class RejoinIT {
             var leader = herd.member(2);
             var redo = former.query("SELECT redo_wal_file FROM pg_control_checkpoint()");
             leader.execute("SELECT pg_drop_replication_slot('pg_herd_1')", "CHECKPOINT");
-            Herd.assertDone(former.server().kill());
-            Herd.assertDone(former.server().rewindTo(leader.asUpstream()));
+            LocalServers.assertDone(former.server().kill());
+            LocalServers.assertDone(former.server().rewindTo(leader.asUpstream()));
             var second = "%s%08X".formatted(redo.substring(0, 16), Long.parseLong(redo.substring(16), 16) + 1);
             var segment = former.home().data().resolve("pg_wal").resolve(second);
 
@@ -145,53 +145,53 @@ class RejoinIT {
 
             Files.delete(segment);
 
-            assertThat(former.server().fitFor(leader.asUpstream())).isInstanceOf(Fit.WalRemoved.class);
-            Herd.assertDone(former.server().startStandby(leader.asUpstream()));
-            assertThat(former.server().fitFor(leader.asUpstream())).isInstanceOf(Fit.WalRemoved.class);
+            assertThat(former.server().compareWith(leader.asUpstream())).isInstanceOf(Fit.WalRemoved.class);
+            LocalServers.assertDone(former.server().startStandby(leader.asUpstream()));
+            assertThat(former.server().compareWith(leader.asUpstream())).isInstanceOf(Fit.WalRemoved.class);
         }
     }
 
     @Test
     void aStandbyFetchesFromTheArchiveWhatTheLeaderHasRemovedAcrossAPromotion() throws IOException {
         var repository = Files.createTempDirectory("repository-");
-        Herd.account().own(repository);
+        LocalServers.account().own(repository);
         var shared = new BackupSpec(Optional.of(repository.toString()), 2, false);
         try (var herd =
-                herd(3, ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(shared))))) {
+                herd(3, ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(shared))))) {
             var first = herd.member(1);
             var leader = herd.member(2);
             var standby = herd.member(3);
-            Herd.assertDone(new Backrest(first.home(), Herd.account(), Ticker.system())
+            LocalServers.assertDone(new Backrest(first.home(), LocalServers.account(), Ticker.system())
                     .take(first.settings(), BackupType.FULL, _ -> {}));
             herd.awaitStreaming(3, 1);
-            Herd.assertDone(standby.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
             writeSegments(first, 2);
             awaitArchived(first);
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(first.server().kill());
-            Herd.assertDone(leader.server().promote(Herd.LIMIT));
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(first.server().kill());
+            LocalServers.assertDone(leader.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(leader.server().converge());
             writeSegments(leader, 2);
             awaitArchived(leader);
             leader.execute(
                     "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots", "CHECKPOINT", "CHECKPOINT");
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(leader.server().converge());
 
             // A segment of its base backup is archived by the first checkpoint, and removed by a later one.
             awaitArchived(leader);
             leader.execute("CHECKPOINT");
-            assertThat(standby.server().fitFor(leader.asUpstream())).isEqualTo(new Fit.InArchive());
-            Herd.assertDone(standby.server().startStandby(leader.asUpstream().after(CatchUp.RESTORE_FROM_ARCHIVE)));
+            assertThat(standby.server().compareWith(leader.asUpstream())).isEqualTo(new Fit.InArchive());
+            LocalServers.assertDone(standby.server().startStandby(leader.asUpstream().after(CatchUp.RESTORE_FROM_ARCHIVE)));
             herd.awaitStreaming(3, 2);
             assertThat(standby.query("SELECT count(*) FROM t")).isEqualTo("4");
-            Herd.assertDone(standby.server().converge());
+            LocalServers.assertDone(standby.server().converge());
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(standby.query("SHOW restore_command")).isEmpty());
 
             // pg_rewind finds there what both servers have removed.
-            Herd.assertDone(standby.server().promote(Herd.LIMIT));
-            Herd.assertDone(standby.server().converge());
+            LocalServers.assertDone(standby.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(standby.server().converge());
             standby.execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
             writeSegments(standby, 1);
             standby.execute("CHECKPOINT");
@@ -199,39 +199,39 @@ class RejoinIT {
             var common = leader.query("SELECT pg_walfile_name(checkpoint_lsn) FROM pg_control_checkpoint()");
             writeSegments(leader, 2);
             awaitArchived(leader);
-            Herd.assertDone(leader.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(leader.server().stop(LocalServers.LIMIT));
             assertThat(leader.home().data().resolve("pg_wal").resolve(common)).doesNotExist();
             assertThat(standby.home().data().resolve("pg_wal").resolve(common)).doesNotExist();
-            Herd.assertDone(leader.server().rewindTo(standby.asUpstream()));
+            LocalServers.assertDone(leader.server().rewindTo(standby.asUpstream()));
         } finally {
-            new ServerFiles(Herd.account()).deleteTree(repository);
+            new ServerFiles(LocalServers.account()).deleteTree(repository);
         }
     }
 
     @Test
     void aFormerPrimaryWhoseWalCannotBeReadIsKeptInQuarantineAndLeftToAClone() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var former = herd.member(1);
             var redo = former.query("SELECT redo_wal_file FROM pg_control_checkpoint()");
-            Herd.assertDone(former.server().kill());
-            Herd.assertDone(herd.member(2).server().promote(Herd.LIMIT));
+            LocalServers.assertDone(former.server().kill());
+            LocalServers.assertDone(herd.member(2).server().promote(LocalServers.LIMIT));
             Files.write(former.home().data().resolve("pg_wal").resolve(redo), new byte[16 << 20]);
 
-            assertThat(former.server().fitFor(herd.member(2).asUpstream())).isInstanceOf(Fit.OtherFork.class);
+            assertThat(former.server().compareWith(herd.member(2).asUpstream())).isInstanceOf(Fit.OtherFork.class);
             assertThat(former.server().rewindTo(herd.member(2).asUpstream())).isInstanceOf(Outcome.Failed.class);
             assertThat(former.home().quarantine()).isNotEmptyDirectory();
         }
     }
 
-    private static Herd herd(ClusterSettings settings) {
+    private static LocalServers herd(ClusterSettings settings) {
         return herd(2, settings);
     }
 
-    private static Herd herd(int size, ClusterSettings settings) {
-        var herd = Herd.of(
+    private static LocalServers herd(int size, ClusterSettings settings) {
+        var herd = LocalServers.of(
                 size,
                 "",
-                Herd.declared(settings, 5432, List.of(), List.of(), new TreeMap<>(KEEPS_NOTHING)),
+                LocalServers.declared(settings, 5432, List.of(), List.of(), new TreeMap<>(KEEPS_NOTHING)),
                 new TreeMap<>());
         try {
             herd.bootstrap(1);
@@ -247,7 +247,7 @@ class RejoinIT {
     }
 
     /** A checkpoint spans three segments; then the second is promoted, and both write. */
-    private static void diverge(Herd herd) {
+    private static void diverge(LocalServers herd) {
         var first = herd.member(1);
         var next = herd.member(2);
         checkpointBesideWrites(first);
@@ -255,22 +255,22 @@ class RejoinIT {
         herd.awaitStreaming(2, 1);
         // Until the standby has reported the last segment, its slot keeps the one before.
         Eventually.within(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> first.query("SELECT restart_lsn >= pg_current_wal_flush_lsn() FROM pg_replication_slots")
                         .equals("t"));
-        Herd.assertDone(next.server().promote(Herd.LIMIT));
-        Herd.assertDone(next.server().checkpoint());
-        Herd.assertDone(next.server().converge());
+        LocalServers.assertDone(next.server().promote(LocalServers.LIMIT));
+        LocalServers.assertDone(next.server().checkpoint());
+        LocalServers.assertDone(next.server().converge());
         next.execute("INSERT INTO t VALUES ('new')", "CHECKPOINT");
         first.execute("INSERT INTO t VALUES ('lost')");
     }
 
     /** The checkpoint of a backup is spread over minutes, until its completion target is lowered. */
-    private static void checkpointBesideWrites(Herd.Animal primary) {
+    private static void checkpointBesideWrites(LocalServers.Animal primary) {
         primary.execute("CREATE TABLE dirty AS SELECT generate_series(1, 100000)");
         var before = primary.log().length();
         var spread = CompletableFuture.runAsync(() -> primary.execute("SELECT pg_backup_start('spread')"));
-        Eventually.within(Herd.LIMIT, () -> primary.log().substring(before).contains("checkpoint starting"));
+        Eventually.within(LocalServers.LIMIT, () -> primary.log().substring(before).contains("checkpoint starting"));
         writeSegments(primary, 3);
         primary.execute("ALTER SYSTEM SET checkpoint_completion_target = 0", "SELECT pg_reload_conf()");
         spread.join();
@@ -279,27 +279,27 @@ class RejoinIT {
                 .isEqualTo("t");
     }
 
-    private static void rewindsAndStreams(Herd herd) {
+    private static void rewindsAndStreams(LocalServers herd) {
         var former = herd.member(1);
         var leader = herd.member(2).asUpstream();
-        assertThat(former.server().fitFor(leader)).isInstanceOf(Fit.Diverged.class);
-        Herd.assertDone(former.server().rewindTo(leader));
-        Herd.assertDone(former.server().startStandby(leader));
+        assertThat(former.server().compareWith(leader)).isInstanceOf(Fit.Diverged.class);
+        LocalServers.assertDone(former.server().rewindTo(leader));
+        LocalServers.assertDone(former.server().startStandby(leader));
         herd.awaitStreaming(1, 2);
         assertThat(former.query("SELECT string_agg(a, ',') FROM t WHERE a <> 'segment'"))
                 .isEqualTo("new");
         assertThat(former.query("SHOW wal_keep_size")).isEqualTo("0");
     }
 
-    private static void writeSegments(Herd.Animal primary, int number) {
+    private static void writeSegments(LocalServers.Animal primary, int number) {
         for (var i = 0; i < number; i++) {
             primary.execute("INSERT INTO t VALUES ('segment')", "SELECT pg_switch_wal()");
         }
     }
 
-    private static void awaitArchived(Herd.Animal primary) {
+    private static void awaitArchived(LocalServers.Animal primary) {
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(primary.query(
                                 "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"))
                         .isEqualTo("0"));

@@ -142,7 +142,7 @@ final class S3Server implements AutoCloseable {
         try {
             server.stop();
             store.close();
-            new ServerFiles(Herd.account()).deleteTree(directory);
+            new ServerFiles(LocalServers.account()).deleteTree(directory);
         } catch (Exception e) {
             throw new AssertionError("the S3 server does not stop", e);
         }

@@ -20,19 +20,19 @@ class ShutdownIT {
 
     @Test
     void aStandbyThatDoesNotTakeItsWalIsLeftBehind() throws IOException, InterruptedException {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             standStill(herd.member(3));
             herd.member(1).execute("CREATE TABLE t AS SELECT generate_series(1, 1000) a");
 
-            Herd.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
+            LocalServers.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
             assertThat(sinceCheckpoint(herd.member(1))).isLessThan(Duration.ofSeconds(10));
             assertThat(herd.member(1).server().inspect())
                     .isInstanceOfSatisfying(
                             DataDirectory.Present.class,
                             present -> assertThat(present.cleanlyShutDown()).isTrue());
             // The one that was not stuck has all of it.
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            assertThat(herd.member(1).server().fitFor(herd.member(2).asUpstream()))
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            assertThat(herd.member(1).server().compareWith(herd.member(2).asUpstream()))
                     .isEqualTo(new Fit.CanStream());
         }
     }
@@ -41,10 +41,10 @@ class ShutdownIT {
     void thePostmasterSavesPgStatStatementsUnlessASuccessorWaits() {
         var settings = ClusterSettings.defaults()
                 .withParameters(new TreeMap<>(Map.of("shared_preload_libraries", "pg_stat_statements")));
-        try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
 
-            Herd.assertDone(herd.member(1).server().stop(Herd.LIMIT));
+            LocalServers.assertDone(herd.member(1).server().stop(LocalServers.LIMIT));
 
             assertThat(herd.member(1).home().data().resolve("pg_stat/pg_stat_statements.stat"))
                     .exists();
@@ -54,10 +54,10 @@ class ShutdownIT {
 
     @Test
     void aServerThatDoesNotStopIsKilledWhenThePatienceIsOver() throws IOException, InterruptedException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             standStill(herd.member(1));
-            Herd.assertDone(herd.member(1).server().stop(Duration.ofMillis(500)));
+            LocalServers.assertDone(herd.member(1).server().stop(Duration.ofMillis(500)));
             var report = herd.member(1).report();
             assertThat(report.state()).as("%s", report).isEqualTo(ServerState.STOPPED);
             assertThat(processesOf(herd.member(1)).all()).isEmpty();
@@ -66,10 +66,10 @@ class ShutdownIT {
 
     @Test
     void aPromotedServerThatDoesNotAnswerStillShowsItsTimeline() throws IOException, InterruptedException {
-        try (var herd = Herd.streaming(2)) {
-            Herd.assertDone(herd.member(1).server().kill());
+        try (var herd = LocalServers.streaming(2)) {
+            LocalServers.assertDone(herd.member(1).server().kill());
             assertThat(herd.member(2).report().state()).isEqualTo(ServerState.RUNNING);
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             standStill(herd.member(2));
             var silent = herd.member(2).report();
             assertThat(silent.mayBeWritable()).as("%s", silent).isTrue();
@@ -79,18 +79,18 @@ class ShutdownIT {
     }
 
     /** What a shutdown waited after its checkpoint, whose own duration depends on the disk. */
-    static Duration sinceCheckpoint(Herd.Animal member) throws IOException {
+    static Duration sinceCheckpoint(LocalServers.Animal member) throws IOException {
         var written = Files.getLastModifiedTime(member.home().data().resolve("global/pg_control"));
         return Duration.between(written.toInstant(), Instant.now());
     }
 
-    static void standStill(Herd.Animal member) throws IOException, InterruptedException {
+    static void standStill(LocalServers.Animal member) throws IOException, InterruptedException {
         for (var process : processesOf(member).all()) {
             FencingIT.signal(process.pid(), "STOP");
         }
     }
 
-    private static ServerProcesses processesOf(Herd.Animal member) {
+    private static ServerProcesses processesOf(LocalServers.Animal member) {
         return new ServerProcesses(
                 member.home().data(),
                 new Waiting(io.matriarch.runtime.Ticker.system(), io.matriarch.runtime.Pause.real()));
@@ -98,17 +98,17 @@ class ShutdownIT {
 
     @Test
     void theEndOfWalIsFoundAgainAfterSomebodyElseHasStartedTheServer() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var member = herd.member(1);
-            Herd.assertDone(member.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(member.server().stop(LocalServers.LIMIT));
             var before = member.report().position().orElseThrow();
             try (var other = member.afterAgentRestart()) {
-                Herd.assertDone(other.startPrimary());
-                Herd.awaitState(member, ServerState.RUNNING);
+                LocalServers.assertDone(other.startPrimary());
+                LocalServers.awaitState(member, ServerState.RUNNING);
             }
 
-            Herd.assertDone(member.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(member.server().stop(LocalServers.LIMIT));
 
             assertThat(member.report().position().orElseThrow()).isGreaterThan(before);
         }

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd.Animal;
+import io.matriarch.agent.postgres.LocalServers.Animal;
 import io.matriarch.agent.postgres.internal.server.Signal;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.agent.ToAgent;
@@ -24,7 +24,7 @@ class SlotWatchIT {
 
     @Test
     void namesASlotThatIsAboutToBeLostAndThenLost() {
-        try (var herd = Herd.streaming(1)) {
+        try (var herd = LocalServers.streaming(1)) {
             var primary = watched(herd.member(1));
             primary.execute(
                     "ALTER SYSTEM SET max_slot_wal_keep_size = '128MB'",
@@ -44,7 +44,7 @@ class SlotWatchIT {
 
     @Test
     void namesAConsumerThatDoesNotTellItsPosition() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var next = promotedWithACopy(herd);
 
             next.execute("SELECT pg_logical_slot_get_changes('feed', NULL, NULL)");
@@ -57,12 +57,12 @@ class SlotWatchIT {
 
     @Test
     void dropsTheSlotOfAConsumerThatIsAheadOnlyUnderAnOrder() throws Exception {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var next = promotedWithACopy(herd);
 
             try (var consumer = new Sql(
                     () -> Sql.Target.superuser(next.home(), next.settings()).forReplication(), Ticker.system())) {
-                var answer = consumer.ask(Herd.LIMIT, connection -> {
+                var answer = consumer.ask(LocalServers.LIMIT, connection -> {
                     var stream = connection
                             .unwrap(PGConnection.class)
                             .getCopyAPI()
@@ -94,7 +94,7 @@ class SlotWatchIT {
 
     @Test
     void onlyAMembersStreamHasTheShortTimeouts() throws Exception {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             assertThat(primary.query(
                             "SELECT current_setting('wal_sender_timeout') || current_setting('wal_receiver_timeout')"))
@@ -105,26 +105,26 @@ class SlotWatchIT {
             Signal.STOP.send(receiver);
             try {
                 Eventually.asserting(
-                        Herd.LIMIT, () -> assertThat(primary.log()).contains("due to replication timeout"));
+                        LocalServers.LIMIT, () -> assertThat(primary.log()).contains("due to replication timeout"));
             } finally {
                 Signal.CONT.send(receiver);
             }
         }
     }
 
-    private Animal promotedWithACopy(Herd herd) {
+    private Animal promotedWithACopy(LocalServers herd) {
         var old = herd.member(1);
         var next = watched(herd.member(2));
         old.execute("SELECT pg_create_logical_replication_slot('feed', 'test_decoding')");
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(next.report().userSlots().wantsRestart()).isTrue());
-        Herd.assertDone(next.server().stop(Herd.LIMIT, Optional.empty()));
-        Herd.assertDone(next.server().startStandby(old.asUpstream()));
+        LocalServers.assertDone(next.server().stop(LocalServers.LIMIT, Optional.empty()));
+        LocalServers.assertDone(next.server().startStandby(old.asUpstream()));
         Eventually.asserting(
-                Herd.LIMIT, () -> assertThat(next.report().userSlots().ready()).containsExactly("feed"));
-        Herd.assertDone(old.server().kill());
-        Herd.assertDone(next.server().promote(Herd.LIMIT));
+                LocalServers.LIMIT, () -> assertThat(next.report().userSlots().ready()).containsExactly("feed"));
+        LocalServers.assertDone(old.server().kill());
+        LocalServers.assertDone(next.server().promote(LocalServers.LIMIT));
         next.execute("CREATE TABLE t (i int)");
         return next;
     }
@@ -136,7 +136,7 @@ class SlotWatchIT {
     }
 
     private void awaitCodes(Animal member, String... codes) {
-        Eventually.asserting(Herd.LIMIT, () -> {
+        Eventually.asserting(LocalServers.LIMIT, () -> {
             member.report();
             assertThat(conditions.values()).extracting(Condition::code).containsExactly(codes);
         });

@@ -17,7 +17,7 @@ final class SoftwareSurveyIT {
 
     @Test
     void findsTheCollationsInUseAndWhatTheHostLacks() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var server = herd.member(1);
             server.execute(
@@ -39,13 +39,13 @@ final class SoftwareSurveyIT {
                     .extracting(Software.Collation::order)
                     .doesNotHaveDuplicates();
             assertThat(found.missing()).containsExactly("extension absent", "library absent-3", "locale libc xx_XX");
-            assertThat(found.unlikeItsData().getFirst()).contains("ICU sv", "built with 1.0");
+            assertThat(found.differencesFromItsData().getFirst()).contains("ICU sv", "built with 1.0");
 
             server.execute(
                     "ALTER COLLATION \"it's\" REFRESH VERSION",
                     "UPDATE pg_database SET datcollate = 'xx_XX' WHERE datname = 'a=b c'");
             var later = survey(server).found().orElseThrow();
-            assertThat(later.unlikeItsData()).noneMatch(what -> what.contains("built with"));
+            assertThat(later.differencesFromItsData()).noneMatch(what -> what.contains("built with"));
             assertThat(later.missing()).anyMatch(what -> what.endsWith("database a=b c"));
         }
     }
@@ -53,19 +53,19 @@ final class SoftwareSurveyIT {
     /** Needs no ICU, so it runs on every build of PostgreSQL. */
     @Test
     void findsTheLocaleOfADatabase() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             herd.member(1)
                     .execute("CREATE DATABASE shop TEMPLATE template0 LOCALE 'C.UTF-8'", "CREATE EXTENSION citext");
             var found = survey(herd.member(1)).found().orElseThrow();
             assertThat(found.collations()).containsOnlyKeys("libc C.UTF-8");
-            assertThat(found.unlikeItsData()).isEmpty();
+            assertThat(found.differencesFromItsData()).isEmpty();
         }
     }
 
     @Test
     void findsEachLoweredSynchronousCommitWithAStatementThatRaisesIt() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var server = herd.member(1);
             assertThat(survey(server).durability()).contains(DurabilityReport.NONE);
@@ -99,7 +99,7 @@ final class SoftwareSurveyIT {
 
     @Test
     void findsLockedUnloggedTablesAndSaysWhatALockedCatalogHides() throws SQLException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var server = herd.member(1);
             for (var number = 10; number < 35; number++) {
@@ -121,7 +121,7 @@ final class SoftwareSurveyIT {
         }
     }
 
-    private static SoftwareSurvey survey(Herd.Animal server) {
+    private static SoftwareSurvey survey(LocalServers.Animal server) {
         var survey = new SoftwareSurvey(server.home(), new Waiting(Ticker.system(), Pause.real()));
         try (var sql = new Sql(() -> Sql.Target.superuser(server.home(), server.settings()), Ticker.system())) {
             survey.advance(sql, server.settings());

@@ -12,9 +12,9 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -37,11 +37,11 @@ class StorageIT {
 
     private final Path root;
     private final List<Path> mounts = new ArrayList<>();
-    private final ServerFiles files = new ServerFiles(Herd.account());
+    private final ServerFiles files = new ServerFiles(LocalServers.account());
 
     StorageIT(@TempDir Path root) throws IOException {
         this.root = Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Herd.account().own(root);
+        LocalServers.account().own(root);
     }
 
     @AfterEach
@@ -63,17 +63,17 @@ class StorageIT {
                         .waitFor())
                 .isZero();
         mounts.add(mount);
-        Herd.account().own(mount);
+        LocalServers.account().own(mount);
         return mount;
     }
 
-    private Herd withBackups(int size) throws IOException {
+    private LocalServers withBackups(int size) throws IOException {
         files.directory(root.resolve("repository"));
         var backups = new BackupSpec(Optional.of(root.resolve("repository").toString()), 2, false);
-        return Herd.of(
+        return LocalServers.of(
                 size,
                 "",
-                ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups))),
+                ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups))),
                 new TreeMap<>());
     }
 
@@ -83,18 +83,18 @@ class StorageIT {
             var one = herd.member(1);
             var two = herd.declare(2, Map.of("pg_clone_from", "backup"));
             herd.bootstrap(1);
-            Herd.assertDone(new Backrest(one.home(), Herd.account(), Ticker.system())
+            LocalServers.assertDone(new Backrest(one.home(), LocalServers.account(), Ticker.system())
                     .take(one.settings(), BackupType.FULL, _ -> {}));
             one.execute("CREATE TABLE t AS SELECT 1 AS i");
             Files.createDirectory(Path.of(two.home().data() + ".upgrade-rolled-back-op-1"));
 
             // The preferred source has no data at all.
-            Herd.assertDone(two.server().cloneFrom(herd.member(3).asUpstream(), one.asUpstream(), _ -> {}));
-            Herd.assertDone(one.server().kill());
+            LocalServers.assertDone(two.server().cloneFrom(herd.member(3).asUpstream(), one.asUpstream(), _ -> {}));
+            LocalServers.assertDone(one.server().kill());
 
             assertThat(two.home().data().resolve("backup_label")).content().doesNotContain("pgBackRest");
-            Herd.assertDone(two.server().startStandby(one.asUpstream()));
-            Herd.awaitState(two, PostgresReport.ServerState.RUNNING);
+            LocalServers.assertDone(two.server().startStandby(one.asUpstream()));
+            LocalServers.awaitState(two, PostgresReport.ServerState.RUNNING);
             assertThat(two.query("SELECT i FROM t")).isEqualTo("1");
         }
     }
@@ -122,7 +122,7 @@ class StorageIT {
             assertThat(one.query("SHOW data_directory")).isEqualTo(root + "/data1/pgdata");
             assertThat(one.home().data().resolve("pg_wal").toRealPath()).hasParent(root.resolve("wal1"));
             one.execute("CREATE TABLE t AS SELECT 1 AS i");
-            Herd.assertDone(new Backrest(one.home(), Herd.account(), Ticker.system())
+            LocalServers.assertDone(new Backrest(one.home(), LocalServers.account(), Ticker.system())
                     .take(one.settings(), BackupType.FULL, _ -> {}));
             one.execute("INSERT INTO t VALUES (2)");
 
@@ -131,18 +131,18 @@ class StorageIT {
             assertThat(two.home().data().resolve("backup_label.old")).content().contains("pgBackRest");
             assertThat(two.query("SELECT sum(i) FROM t")).isEqualTo("3");
 
-            Herd.assertDone(two.server().detach());
-            Herd.assertDone(two.server().promote(Herd.LIMIT));
-            Herd.assertDone(two.server().converge());
-            Herd.assertDone(two.server().checkpoint(false));
+            LocalServers.assertDone(two.server().detach());
+            LocalServers.assertDone(two.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(two.server().converge());
+            LocalServers.assertDone(two.server().checkpoint(false));
             one.execute("INSERT INTO t VALUES (4)");
-            Herd.assertDone(one.server().kill());
-            Herd.assertDone(one.server().rewindTo(two.asUpstream()));
-            Herd.assertDone(one.server().startStandby(two.asUpstream()));
+            LocalServers.assertDone(one.server().kill());
+            LocalServers.assertDone(one.server().rewindTo(two.asUpstream()));
+            LocalServers.assertDone(one.server().startStandby(two.asUpstream()));
             herd.awaitStreaming(1, 2);
             assertThat(one.query("SELECT sum(i) FROM t")).isEqualTo("3");
 
-            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(one.server().stop(LocalServers.LIMIT));
             herd.join(1, 2);
             assertThat(entries(root.resolve("wal1")))
                     .as("the replaced data directory keeps its WAL")
@@ -173,15 +173,15 @@ class StorageIT {
         try (var herd = withBackups(2)) {
             var one = herd.declare(1, Map.of("pg_wal_dir", volume("wal").toString()));
             herd.bootstrap(1);
-            var backups = new Backrest(one.home(), Herd.account(), Ticker.system());
-            Herd.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
+            var backups = new Backrest(one.home(), LocalServers.account(), Ticker.system());
+            LocalServers.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
             one.execute(
                     "CREATE TABLESPACE mounted LOCATION '%s'".formatted(mounted),
                     "CREATE TABLESPACE plain LOCATION '%s'".formatted(plain),
                     "CREATE TABLE a TABLESPACE mounted AS SELECT 1 AS i",
                     "CREATE TABLE b TABLESPACE plain AS SELECT 1 AS i");
             var restore = new OperationId("restore");
-            assertThat(backups.restore(one.settings(), restore, Restoration.to(new RecoveryTarget.EndOfWal()), _ -> {}))
+            assertThat(backups.restore(one.settings(), restore, RestoreSpec.to(new RecoveryTarget.EndOfWal()), _ -> {}))
                     .asString()
                     .contains("was created after backup");
             assertThat(herd.member(2).server().cloneFrom(one.asUpstream(), _ -> {}))
@@ -190,7 +190,7 @@ class StorageIT {
                             Outcome.Failed.class,
                             failed -> assertThat(failed.why()).contains("has files of another server"));
 
-            Herd.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
+            LocalServers.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
             one.execute(
                     "INSERT INTO a VALUES (2)",
                     "INSERT INTO b VALUES (2)",
@@ -199,18 +199,18 @@ class StorageIT {
                     "INSERT INTO b VALUES (4)");
             var last = one.query("SELECT pg_walfile_name(pg_switch_wal())");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(one.query("SELECT coalesce(last_archived_wal, '') FROM pg_stat_archiver"))
                             .isGreaterThanOrEqualTo(last));
-            Herd.assertDone(backups.restore(
-                    one.settings(), restore, Restoration.to(new RecoveryTarget.RestorePoint("here")), _ -> {}));
+            LocalServers.assertDone(backups.restore(
+                    one.settings(), restore, RestoreSpec.to(new RecoveryTarget.RestorePoint("here")), _ -> {}));
             var sum = "SELECT (SELECT sum(i) FROM a) + (SELECT sum(i) FROM b)";
             assertThat(one.query(sum)).isEqualTo("14");
 
-            Herd.assertDone(one.server().stop(Herd.LIMIT));
-            Herd.assertDone(one.server().takeRestored(restore));
-            Herd.assertDone(one.server().startPrimary());
-            Herd.awaitState(one, ServerState.RUNNING);
+            LocalServers.assertDone(one.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(one.server().takeRestored(restore));
+            LocalServers.assertDone(one.server().startPrimary());
+            LocalServers.awaitState(one, ServerState.RUNNING);
             assertThat(one.query(sum)).isEqualTo("6");
             assertThat(Tablespaces.links(one.home().data()).values()).containsExactlyInAnyOrder(mounted, plain);
             assertThat(one.home().data().resolve("pg_wal").toRealPath()).hasParent(root.resolve("wal"));
@@ -229,7 +229,7 @@ class StorageIT {
     void aRewindUndoesChangesInATablespaceOnAMountPoint() throws Exception {
         var first = volume("space1");
         var second = volume("space2");
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             var one = herd.member(1);
             var two = herd.member(2);
             herd.bootstrap(1);
@@ -238,40 +238,40 @@ class StorageIT {
                     "CREATE TABLE t TABLESPACE space AS SELECT 1 AS i");
 
             // The members share a file system, so the standby's copy of the tablespace needs another path.
-            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(one.server().stop(LocalServers.LIMIT));
             files.directory(two.home().directory());
             copy(one.home().data(), two.home().data());
             copy(first, second);
             var link = entries(two.home().data().resolve("pg_tblspc")).getFirst();
             Files.delete(link);
             Files.createSymbolicLink(link, second);
-            Herd.assertDone(one.server().startPrimary());
-            Herd.awaitState(one, ServerState.RUNNING);
-            Herd.assertDone(two.server().startStandby(one.asUpstream()));
+            LocalServers.assertDone(one.server().startPrimary());
+            LocalServers.awaitState(one, ServerState.RUNNING);
+            LocalServers.assertDone(two.server().startStandby(one.asUpstream()));
             herd.awaitStreaming(2, 1);
 
-            Herd.assertDone(two.server().detach());
-            Herd.assertDone(two.server().promote(Herd.LIMIT));
-            Herd.assertDone(two.server().converge());
+            LocalServers.assertDone(two.server().detach());
+            LocalServers.assertDone(two.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(two.server().converge());
             two.execute("INSERT INTO t VALUES (2)");
-            Herd.assertDone(two.server().checkpoint(false));
+            LocalServers.assertDone(two.server().checkpoint(false));
             one.execute("INSERT INTO t VALUES (4)", "CREATE TABLE diverged TABLESPACE space AS SELECT 1");
             var diverged = one.home().data().resolve(one.query("SELECT pg_relation_filepath('diverged')"));
             assertThat(diverged).exists();
-            var replaced = new Tablespaces(files).holding(first, Path.of("data.before-restore-1"));
+            var replaced = new Tablespaces(files).leaseState(first, Path.of("data.before-restore-1"));
             files.directory(replaced);
             files.write(replaced.resolve("relation"), "rows");
-            Herd.assertDone(one.server().kill());
+            LocalServers.assertDone(one.server().kill());
 
-            Herd.assertDone(one.server().rewindTo(two.asUpstream()));
-            Herd.assertDone(one.server().startStandby(two.asUpstream()));
+            LocalServers.assertDone(one.server().rewindTo(two.asUpstream()));
+            LocalServers.assertDone(one.server().startStandby(two.asUpstream()));
             herd.awaitStreaming(1, 2);
             assertThat(one.query("SELECT sum(i) FROM t")).isEqualTo("3");
             assertThat(diverged).doesNotExist();
             assertThat(replaced.resolve("relation")).hasContent("rows");
             assertThat(Tablespaces.links(one.home().data()).values()).containsExactly(first);
 
-            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(one.server().stop(LocalServers.LIMIT));
             // As after a crash during a rewind.
             files.write(Path.of(one.home().data() + Tablespaces.REWINDING), "");
             new Tablespaces(files).isolate(one.home().data());
@@ -295,18 +295,18 @@ class StorageIT {
             herd.bootstrap(1);
             files.directory(data.resolve("log"));
             herd.join(2, 1);
-            var backups = new Backrest(one.home(), Herd.account(), Ticker.system());
-            Herd.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
-            Herd.assertDone(two.server().detach());
-            Herd.assertDone(two.server().promote(Herd.LIMIT));
-            Herd.assertDone(two.server().converge());
-            Herd.assertDone(two.server().checkpoint(false));
-            Herd.assertDone(one.server().stop(Herd.LIMIT));
+            var backups = new Backrest(one.home(), LocalServers.account(), Ticker.system());
+            LocalServers.assertDone(backups.take(one.settings(), BackupType.FULL, _ -> {}));
+            LocalServers.assertDone(two.server().detach());
+            LocalServers.assertDone(two.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(two.server().converge());
+            LocalServers.assertDone(two.server().checkpoint(false));
+            LocalServers.assertDone(one.server().stop(LocalServers.LIMIT));
             moveAndLink(data.resolve("pg_wal"), wal);
             moveAndLink(data.resolve("log"), log);
             moveAndLink(data, disk.resolve("moved"));
 
-            Herd.assertDone(one.server().rewindTo(two.asUpstream()));
+            LocalServers.assertDone(one.server().rewindTo(two.asUpstream()));
             Files.writeString(wal.resolve("notes"), "an operator's");
             for (var clone = 0; clone < 2; clone++) {
                 herd.join(1, 2);
@@ -315,15 +315,15 @@ class StorageIT {
                 assertThat(entries(disk)).containsExactly(data.toRealPath());
                 assertThat(entries(wal))
                         .containsExactlyInAnyOrder(data.resolve("pg_wal").toRealPath(), wal.resolve("notes"));
-                Herd.assertDone(one.server().stop(Herd.LIMIT));
+                LocalServers.assertDone(one.server().stop(LocalServers.LIMIT));
             }
 
             var restore = new OperationId("restore");
-            Herd.assertDone(backups.restore(
-                    one.settings(), restore, Restoration.to(new RecoveryTarget.EndOfBackup()), _ -> {}));
-            Herd.assertDone(one.server().takeRestored(restore));
-            Herd.assertDone(one.server().startPrimary());
-            Herd.awaitState(one, ServerState.RUNNING);
+            LocalServers.assertDone(backups.restore(
+                    one.settings(), restore, RestoreSpec.to(new RecoveryTarget.EndOfBackup()), _ -> {}));
+            LocalServers.assertDone(one.server().takeRestored(restore));
+            LocalServers.assertDone(one.server().startPrimary());
+            LocalServers.awaitState(one, ServerState.RUNNING);
             assertThat(data.toRealPath()).hasParent(disk);
             assertThat(data.resolve("pg_wal").toRealPath()).hasParent(wal);
             assertThat(data.resolve("log").toRealPath()).isEqualTo(log);
@@ -334,14 +334,14 @@ class StorageIT {
     @Test
     void noCloneIsMadeOverAMountPointOrWithoutAVolume() throws Exception {
         var volume = volume("volume");
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             var two = herd.declare(2, Map.of("pg_data", volume.toString())).server();
             var primary = herd.member(1).asUpstream();
             herd.bootstrap(1);
             herd.join(2, 1);
             var inside = volume("volume/pgdata/old logs");
             assertThat(two.checkLayout()).singleElement().asString().contains(inside + " is a mount point");
-            Herd.assertDone(two.stop(Herd.LIMIT));
+            LocalServers.assertDone(two.stop(LocalServers.LIMIT));
             assertThat(two.cloneFrom(primary, _ -> {})).asString().contains(inside + " is a mount point");
 
             unmount();
@@ -367,18 +367,18 @@ class StorageIT {
 
     @Test
     void anInstanceKeepsItsDataAndTakesNobodyElses() throws IOException {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             var usual = herd.member(1).home();
             var declared = Optional.of(root.resolve("declared"));
             files.directory(usual.data().resolve("base"));
-            var existing = DataLocation.choose(usual, declared, Herd.account());
+            var existing = DataLocation.choose(usual, declared, LocalServers.account());
             assertThat(existing.home()).isEqualTo(usual);
             assertThat(existing.problem().orElseThrow()).contains("keeps its data in " + usual.data());
 
             var fresh = herd.member(2).home();
             files.directory(fresh.directory());
             files.directory(root.resolve("declared/base"));
-            var occupied = DataLocation.choose(fresh, declared, Herd.account());
+            var occupied = DataLocation.choose(fresh, declared, LocalServers.account());
             assertThat(occupied.home()).isEqualTo(fresh);
             assertThat(occupied.problem().orElseThrow()).contains("not empty");
         }

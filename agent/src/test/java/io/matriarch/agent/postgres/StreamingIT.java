@@ -13,7 +13,7 @@ import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ class StreamingIT {
 
     @Test
     void aCloneStreamsAndItsLeaderConfirmsIt() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var standby = herd.member(2).report();
             assertThat(standby.role()).contains(ServerRole.STANDBY);
             assertThat(standby.upstream().orElseThrow().address())
@@ -47,13 +47,13 @@ class StreamingIT {
 
     @Test
     void aStandbySaysThatItsReplayIsPausedAndWhereItsLeaderIs() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             assertThat(herd.member(1).report().replay()).isEmpty();
             assertThat(herd.member(2).report().isReplayPaused()).isFalse();
             herd.member(2).execute("SELECT pg_wal_replay_pause()");
             herd.member(1).execute("CREATE TABLE t AS SELECT generate_series(1, 1000)");
             var end = herd.member(1).report().position().orElseThrow();
-            Eventually.asserting(Herd.LIMIT, () -> {
+            Eventually.asserting(LocalServers.LIMIT, () -> {
                 var report = herd.member(2).report();
                 assertThat(report.isReplayPaused()).isTrue();
                 // Its leader has to say something first.
@@ -70,82 +70,82 @@ class StreamingIT {
 
     @Test
     void aStandbyIsPromotedInAMomentAndTheOtherFollows() {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             herd.member(1).execute("CREATE TABLE t (a int)", "INSERT INTO t VALUES (1)");
             herd.awaitStreaming(2, 1);
             // A promotion that waited for the next attempt to reach the primary would never end.
             herd.member(2).execute("ALTER SYSTEM SET wal_retrieve_retry_interval = '1h'", "SELECT pg_reload_conf()");
             Eventually.within(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> herd.member(2)
                             .query("SHOW wal_retrieve_retry_interval")
                             .equals("1h"));
-            Herd.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(1).server().kill());
 
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             herd.member(2).execute("INSERT INTO t VALUES (2)");
             assertThat(herd.member(2).log())
                     .as("clients wait for no checkpoint")
                     .doesNotContain("end-of-recovery");
             assertThat(herd.member(2).report().timeline().orElseThrow().value()).isEqualTo(2);
 
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(2).server().checkpoint());
-            assertThat(herd.member(3).server().fitFor(herd.member(2).asUpstream()))
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(2).server().checkpoint());
+            assertThat(herd.member(3).server().compareWith(herd.member(2).asUpstream()))
                     .isEqualTo(new Fit.CanStream());
-            Herd.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
+            LocalServers.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
             herd.awaitStreaming(3, 2);
             assertThat(herd.member(3).query("SELECT count(*) FROM t")).isEqualTo("2");
 
             // Only while clients may wait for it.
             assertThat(herd.member(3).query("SHOW wal_init_zero")).isEqualTo("off");
-            Herd.assertDone(herd.member(3).server().converge());
+            LocalServers.assertDone(herd.member(3).server().converge());
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(herd.member(3).query("SHOW wal_init_zero")).isEqualTo("on"));
         }
     }
 
     @Test
     void aStandbyTakesNothingFromALastLeaderThatIsAStandbyByNow() {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             var last = herd.member(2).asUpstream().asPrimary();
-            Herd.assertDone(herd.member(3).server().follow(last));
+            LocalServers.assertDone(herd.member(3).server().follow(last));
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(herd.member(3).log()).contains("server is in hot standby mode"));
+                    LocalServers.LIMIT, () -> assertThat(herd.member(3).log()).contains("server is in hot standby mode"));
             // Each try logs in before it learns that, and has a sender for a moment.
             assertThat(herd.member(2).query("SELECT count(*) FROM pg_stat_replication WHERE state <> 'startup'"))
                     .isEqualTo("0");
 
-            Herd.assertDone(herd.member(1).server().kill());
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
             herd.awaitStreaming(3, 2);
         }
     }
 
     @Test
     void noReaderHoldsUpAPromotion() throws SQLException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t (a int)", "INSERT INTO t VALUES (1)");
             herd.awaitStreaming(2, 1);
             var standby = herd.member(2);
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(standby.query("SELECT to_regclass('t') IS NOT NULL"))
                             .isEqualTo("t"));
-            try (var reader = standby.connect("postgres", "postgres", Herd.SUPERUSER_PASSWORD.value());
+            try (var reader = standby.connect("postgres", "postgres", LocalServers.SUPERUSER_PASSWORD.value());
                     var statement = reader.createStatement()) {
                 reader.setAutoCommit(false);
                 statement.execute("SELECT * FROM t");
                 herd.member(1).execute("ALTER TABLE t ADD b int", "INSERT INTO t VALUES (2, 2)");
                 Eventually.asserting(
-                        Herd.LIMIT,
+                        LocalServers.LIMIT,
                         () -> assertThat(standby.query("SELECT count(*) FROM pg_locks WHERE NOT granted"))
                                 .isEqualTo("1"));
-                Herd.assertDone(herd.member(1).server().kill());
+                LocalServers.assertDone(herd.member(1).server().kill());
 
-                Herd.assertDone(standby.server().promote(Duration.ofSeconds(5)));
+                LocalServers.assertDone(standby.server().promote(Duration.ofSeconds(5)));
                 assertThat(standby.query("SELECT count(*) FROM t")).isEqualTo("2");
             }
         }
@@ -153,24 +153,24 @@ class StreamingIT {
 
     @Test
     void afterACleanSwitchoverTheOldLeaderStreamsAsItIs() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t AS SELECT generate_series(1, 1000) a");
-            Herd.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
+            LocalServers.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
             assertThat(herd.member(1).report().state()).isEqualTo(ServerState.STOPPED);
             var end = herd.member(1).server().endOfWal().orElseThrow();
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(herd.member(2).report().position().orElseThrow())
                             .isEqualTo(end));
 
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(2).server().checkpoint());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(2).server().checkpoint());
             herd.member(2).execute("INSERT INTO t VALUES (0)");
 
-            assertThat(herd.member(1).server().fitFor(herd.member(2).asUpstream()))
+            assertThat(herd.member(1).server().compareWith(herd.member(2).asUpstream()))
                     .isEqualTo(new Fit.CanStream());
-            Herd.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
+            LocalServers.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
             herd.awaitStreaming(1, 2);
             assertThat(herd.member(1).query("SELECT count(*) FROM t")).isEqualTo("1001");
         }
@@ -179,8 +179,8 @@ class StreamingIT {
     @Test
     void membersCloneStreamAndRewindAsTheDeclaredRole() {
         var role = new RoleName("copy.cat-1");
-        var settings = ClusterSettings.defaults().withInterior(Interior.NONE.streamingAs(role));
-        try (var herd = Herd.of(2, "", settings, new TreeMap<>())) {
+        var settings = ClusterSettings.defaults().withInterior(DatabaseSettings.NONE.withReplicationRole(role));
+        try (var herd = LocalServers.of(2, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
             herd.join(2, 1);
             herd.awaitStreaming(2, 1);
@@ -190,59 +190,59 @@ class StreamingIT {
                     .contains(role.value())
                     .doesNotContain("replicator");
 
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(2).server().checkpoint());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(2).server().checkpoint());
             herd.member(1).execute("CREATE TABLE diverged ()");
-            Herd.assertDone(herd.member(1).server().kill());
-            Herd.assertDone(herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
-            Herd.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
+            LocalServers.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
+            LocalServers.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
             herd.awaitStreaming(1, 2);
         }
     }
 
     @Test
     void aStandbyPastTheForkStreamsButHasReplayedMoreThanItsUpstreamOffers() {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             var standby = herd.member(3);
             var promoted = herd.member(2);
             herd.member(1).execute("CREATE TABLE t AS SELECT generate_series(1, 100000)");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(promoted.server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(promoted.server().converge());
+            LocalServers.assertDone(promoted.server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(promoted.server().converge());
             herd.member(1).execute("CREATE TABLE late ()");
             Eventually.within(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> standby.query("SELECT count(to_regclass('late'))").equals("1"));
-            Herd.assertDone(standby.server().follow(promoted.asUpstream()));
+            LocalServers.assertDone(standby.server().follow(promoted.asUpstream()));
 
-            Eventually.asserting(Herd.LIMIT, () -> {
+            Eventually.asserting(LocalServers.LIMIT, () -> {
                 var report = standby.report();
                 assertThat(report.upstream().orElseThrow().streaming()).isTrue();
                 assertThat(report.replay().flatMap(PostgresReport.Replay::upstreamEnd))
                         .hasValueSatisfying(end ->
                                 assertThat(end).isLessThan(report.replayed().orElseThrow()));
             });
-            assertThat(standby.server().fitFor(promoted.asUpstream())).isInstanceOf(Fit.Diverged.class);
+            assertThat(standby.server().compareWith(promoted.asUpstream())).isInstanceOf(Fit.Diverged.class);
         }
     }
 
     @Test
     void aDivergedLeaderIsRewoundAndItsTailIsKept() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t (a text)", "CHECKPOINT");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(2).server().checkpoint());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(2).server().checkpoint());
             herd.member(1).execute("INSERT INTO t VALUES ('only-the-old-leader-has-this')");
             herd.member(2).execute("INSERT INTO t VALUES ('the-new-leader')");
-            Herd.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(1).server().kill());
 
-            assertThat(herd.member(1).server().fitFor(herd.member(2).asUpstream()))
+            assertThat(herd.member(1).server().compareWith(herd.member(2).asUpstream()))
                     .isInstanceOf(Fit.Diverged.class);
-            Herd.assertDone(herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
-            Herd.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
+            LocalServers.assertDone(herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
+            LocalServers.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
             herd.awaitStreaming(1, 2);
 
             assertThat(herd.member(1).query("SELECT string_agg(a, ',') FROM t")).isEqualTo("the-new-leader");
@@ -258,48 +258,48 @@ class StreamingIT {
     /** Until that, pg_control there names an earlier timeline, and pg_rewind goes by it. */
     @Test
     void aRewindWaitsForTheFirstCheckpointOfTheNewLeader() throws Exception {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t (a text)", "CHECKPOINT");
             herd.awaitStreaming(2, 1);
             var leader = herd.member(2).asUpstream();
             var checkpointer = Long.parseLong(
                     herd.member(2).query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"));
             Signal.STOP.send(checkpointer);
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
             herd.member(1).execute("INSERT INTO t VALUES ('only-the-old-leader-has-this')");
             herd.member(2).execute("INSERT INTO t VALUES ('the-new-leader')");
-            Herd.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(1).server().kill());
 
             var rewind =
                     CompletableFuture.supplyAsync(() -> herd.member(1).server().rewindTo(leader));
             assertThatThrownBy(() -> rewind.get(2, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
             Signal.CONT.send(checkpointer);
-            Herd.assertDone(herd.member(2).server().checkpoint());
-            Herd.assertDone(rewind.get(30, TimeUnit.SECONDS));
-            Herd.assertDone(herd.member(1).server().startStandby(leader));
+            LocalServers.assertDone(herd.member(2).server().checkpoint());
+            LocalServers.assertDone(rewind.get(30, TimeUnit.SECONDS));
+            LocalServers.assertDone(herd.member(1).server().startStandby(leader));
             herd.awaitStreaming(1, 2);
         }
     }
 
     @Test
     void anotherForkOfTheSameNumberIsKnownByItsWalAndCopied() throws IOException {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             herd.member(1).execute("CREATE TABLE t (a text)", "CHECKPOINT");
             herd.awaitStreaming(2, 1);
             herd.awaitStreaming(3, 1);
-            Herd.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
+            LocalServers.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
             // Neither knows of the other: both begin timeline 2, at the same place.
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().kill());
-            Herd.assertDone(herd.member(3).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(3).server().converge());
-            Herd.assertDone(herd.member(3).server().checkpoint());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().kill());
+            LocalServers.assertDone(herd.member(3).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(3).server().converge());
+            LocalServers.assertDone(herd.member(3).server().checkpoint());
             herd.member(3).execute("INSERT INTO t SELECT 'the-leader' FROM generate_series(1, 1000)");
             var leader = herd.member(3).asUpstream();
 
-            assertThat(herd.member(1).server().fitFor(leader)).isEqualTo(new Fit.CanStream());
-            assertThat(herd.member(2).server().fitFor(leader)).isInstanceOf(Fit.OtherFork.class);
+            assertThat(herd.member(1).server().compareWith(leader)).isEqualTo(new Fit.CanStream());
+            assertThat(herd.member(2).server().compareWith(leader)).isInstanceOf(Fit.OtherFork.class);
             assertThat(herd.member(2).server().rewindTo(leader)).isInstanceOf(Outcome.Failed.class);
             try (var kept = Files.walk(herd.member(2).home().quarantine())) {
                 assertThat(kept.filter(Files::isRegularFile)).isNotEmpty();
@@ -312,8 +312,8 @@ class StreamingIT {
 
     @Test
     void anInterruptedRewindIsReplacedByAClone() throws IOException {
-        try (var herd = Herd.streaming(2)) {
-            Herd.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
+        try (var herd = LocalServers.streaming(2)) {
+            LocalServers.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
             Files.createFile(herd.member(2).home().directory().resolve("data.rewinding"));
             assertThat(herd.member(2).server().inspect()).isInstanceOf(DataDirectory.Unusable.class);
             herd.join(2, 1);
@@ -323,10 +323,10 @@ class StreamingIT {
 
     @Test
     void aCloneThatFailsLeavesTheOldDataAndNothingElse() throws IOException {
-        try (var herd = Herd.streaming(2)) {
-            Herd.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
+        try (var herd = LocalServers.streaming(2)) {
+            LocalServers.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
             var before = herd.member(2).server().inspect();
-            Herd.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(1).server().kill());
             assertThat(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}))
                     .isInstanceOf(Outcome.Failed.class);
             assertThat(herd.member(2).server().inspect()).isEqualTo(before);
@@ -347,8 +347,8 @@ class StreamingIT {
 
     @Test
     void aReplacedDirectoryStaysUntilItIsDiscarded() throws IOException {
-        try (var herd = Herd.streaming(2)) {
-            Herd.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
+        try (var herd = LocalServers.streaming(2)) {
+            LocalServers.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
             herd.join(2, 1);
             assertThat(replaced(herd)).hasSize(1);
             herd.member(2).server().discardReplaced();
@@ -356,7 +356,7 @@ class StreamingIT {
         }
     }
 
-    private static List<String> replaced(Herd herd) throws IOException {
+    private static List<String> replaced(LocalServers herd) throws IOException {
         try (var files = Files.list(herd.member(2).home().directory())) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith("data.replaced-"))
@@ -366,10 +366,10 @@ class StreamingIT {
 
     @Test
     void cloningTellsItsProgress() {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             herd.bootstrap(1);
             var seen = new CopyOnWriteArrayList<PostgresServer.Progress>();
-            Herd.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), seen::add));
+            LocalServers.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), seen::add));
             assertThat(seen).isNotEmpty();
             assertThat(seen.getLast().totalBytes().orElseThrow()).isGreaterThan(1_000_000L);
         }
@@ -377,11 +377,11 @@ class StreamingIT {
 
     @Test
     void aLeaderOfAnotherSystemIsForeign() {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             herd.bootstrap(1);
-            Herd.assertDone(herd.member(2).server().initialize(_ -> {}));
+            LocalServers.assertDone(herd.member(2).server().initialize(_ -> {}));
             var system = herd.member(1).report().system().orElseThrow();
-            assertThat(herd.member(2).server().fitFor(herd.member(1).asUpstream()))
+            assertThat(herd.member(2).server().compareWith(herd.member(1).asUpstream()))
                     .isEqualTo(new Fit.Foreign(system));
             assertThat(herd.member(2).server().rewindTo(herd.member(1).asUpstream()))
                     .isInstanceOf(Outcome.Failed.class);
@@ -392,13 +392,13 @@ class StreamingIT {
 
     @Test
     void aStoppedStandbyThatIsStartedAsPrimaryForksOff() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t (a int)", "INSERT INTO t VALUES (1)");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(1).server().kill());
-            Herd.assertDone(herd.member(2).server().startPrimary());
-            Eventually.within(Herd.LIMIT, () -> herd.member(2).report().isWritable());
+            LocalServers.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(2).server().startPrimary());
+            Eventually.within(LocalServers.LIMIT, () -> herd.member(2).report().isWritable());
             assertThat(herd.member(2).report().timeline().orElseThrow().value()).isEqualTo(2);
             assertThat(herd.member(2).query("SELECT count(*) FROM t")).isEqualTo("1");
         }
@@ -406,14 +406,14 @@ class StreamingIT {
 
     @Test
     void aStoppedStandbyIsStartedForItsPromotion() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t (a int)", "INSERT INTO t VALUES (1)");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(herd.member(1).server().kill());
-            Herd.assertDone(herd.member(2).server().kill());
-            Herd.assertDone(herd.member(2).server().startAlone());
-            Herd.awaitState(herd.member(2), ServerState.RUNNING);
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(2).server().kill());
+            LocalServers.assertDone(herd.member(2).server().startDetached());
+            LocalServers.awaitState(herd.member(2), ServerState.RUNNING);
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             assertThat(herd.member(2).report().timeline().orElseThrow().value()).isEqualTo(2);
             assertThat(herd.member(2).query("SELECT count(*) FROM t")).isEqualTo("1");
         }
@@ -421,8 +421,8 @@ class StreamingIT {
 
     @Test
     void aStandbyWhoseWalIsGoneIsToldFromOneThatCanStream() {
-        try (var herd = Herd.streaming(2)) {
-            Herd.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
+        try (var herd = LocalServers.streaming(2)) {
+            LocalServers.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
             herd.member(1)
                     .execute(
                             "SELECT pg_drop_replication_slot('pg_herd_2')",
@@ -430,16 +430,16 @@ class StreamingIT {
                             "SELECT pg_reload_conf()");
             writeSegments(herd, 3);
             var leader = herd.member(1).asUpstream();
-            assertThat(herd.member(2).server().fitFor(leader)).isInstanceOf(Fit.WalRemoved.class);
+            assertThat(herd.member(2).server().compareWith(leader)).isInstanceOf(Fit.WalRemoved.class);
 
             var outside = new Upstream("upstream", leader.address(), leader.port());
-            assertThat(herd.member(2).server().fitFor(outside)).isInstanceOf(Fit.WalRemoved.class);
+            assertThat(herd.member(2).server().compareWith(outside)).isInstanceOf(Fit.WalRemoved.class);
             herd.member(1).execute("REVOKE EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean) FROM replicator");
-            assertThat(herd.member(2).server().fitFor(outside))
+            assertThat(herd.member(2).server().compareWith(outside))
                     .as("pg_monitor is enough")
                     .isInstanceOf(Fit.WalRemoved.class);
             herd.member(1).execute("REVOKE pg_monitor FROM replicator");
-            assertThat(herd.member(2).server().fitFor(outside))
+            assertThat(herd.member(2).server().compareWith(outside))
                     .as("it could not be told whether it ever streams again")
                     .isInstanceOf(Fit.Unknown.class)
                     .asString()
@@ -449,22 +449,22 @@ class StreamingIT {
 
     @Test
     void aSlotThatFellTooFarBehindIsMadeAnewForTheCopyThatReplacesTheStandby() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             loseSlot(herd);
-            assertThat(herd.member(2).server().fitFor(herd.member(1).asUpstream()))
+            assertThat(herd.member(2).server().compareWith(herd.member(1).asUpstream()))
                     .isInstanceOf(Fit.WalRemoved.class);
             assertThat(slot(herd)).isEqualTo("lost");
 
-            Herd.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
+            LocalServers.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
             assertThat(slot(herd)).isEqualTo("reserved");
         }
     }
 
     @Test
     void aSlotThatFellTooFarBehindIsMadeAnewForAStandbyThatCanStream() {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             loseSlot(herd);
-            Herd.assertDone(herd.member(2)
+            LocalServers.assertDone(herd.member(2)
                     .server()
                     .cloneFrom(herd.member(1).asUpstream(), herd.member(3).asUpstream(), progress -> {}));
             assertThat(slot(herd)).isEqualTo("lost");
@@ -475,15 +475,15 @@ class StreamingIT {
                     .as("a standby keeps no WAL before somebody streams by a slot")
                     .isEqualTo("t");
 
-            assertThat(herd.member(2).server().fitFor(herd.member(1).asUpstream()))
+            assertThat(herd.member(2).server().compareWith(herd.member(1).asUpstream()))
                     .isEqualTo(new Fit.CanStream());
             assertThat(slot(herd)).isEqualTo("reserved");
         }
     }
 
     /** That of the second, on the first. */
-    private static void loseSlot(Herd herd) {
-        Herd.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
+    private static void loseSlot(LocalServers herd) {
+        LocalServers.assertDone(herd.member(2).server().stop(Duration.ofSeconds(10)));
         herd.member(1)
                 .execute(
                         "ALTER SYSTEM SET wal_keep_size = 0",
@@ -494,14 +494,14 @@ class StreamingIT {
         herd.member(1).execute("ALTER SYSTEM RESET ALL", "SELECT pg_reload_conf()");
     }
 
-    private static void writeSegments(Herd herd, int number) {
+    private static void writeSegments(LocalServers herd, int number) {
         for (var i = 0; i < number; i++) {
             herd.member(1)
                     .execute("SELECT pg_logical_emit_message(true, 'm', 'm')", "SELECT pg_switch_wal()", "CHECKPOINT");
         }
     }
 
-    private static String slot(Herd herd) {
+    private static String slot(LocalServers herd) {
         return herd.member(1).query("SELECT wal_status FROM pg_replication_slots WHERE slot_name = 'pg_herd_2'");
     }
 }

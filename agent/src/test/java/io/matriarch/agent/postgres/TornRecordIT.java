@@ -12,13 +12,13 @@ class TornRecordIT {
     /** As after a PANIC at the creation of the next WAL file. */
     @Test
     void aFormerPrimaryWhoseWalEndsInsideARecordStreamsFromAnIdleOne() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var former = herd.member(1);
             var next = herd.member(2);
             var file = former.query("SELECT pg_walfile_name(pg_current_wal_insert_lsn())");
-            Herd.assertDone(next.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(next.server().stop(LocalServers.LIMIT));
             former.execute("SELECT pg_logical_emit_message(true, 'test', repeat('x', 20000000))");
-            Herd.assertDone(former.server().kill());
+            LocalServers.assertDone(former.server().kill());
             var wal = former.home().data().resolve("pg_wal");
             try (var files = Files.newDirectoryStream(wal, "0*")) {
                 for (var later : files) {
@@ -28,14 +28,14 @@ class TornRecordIT {
                 }
             }
             Files.write(next.home().data().resolve("pg_wal").resolve(file), Files.readAllBytes(wal.resolve(file)));
-            Herd.assertDone(next.server().startAlone());
-            Herd.awaitState(next, PostgresReport.ServerState.RUNNING);
-            Herd.assertDone(next.server().promote(Herd.LIMIT));
-            Herd.assertDone(next.server().converge());
+            LocalServers.assertDone(next.server().startDetached());
+            LocalServers.awaitState(next, PostgresReport.ServerState.RUNNING);
+            LocalServers.assertDone(next.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(next.server().converge());
 
-            assertThat(former.server().fitFor(next.asUpstream())).isEqualTo(new PostgresServer.Fit.CanStream());
+            assertThat(former.server().compareWith(next.asUpstream())).isEqualTo(new PostgresServer.Fit.CanStream());
 
-            Herd.assertDone(former.server().startStandby(next.asUpstream()));
+            LocalServers.assertDone(former.server().startStandby(next.asUpstream()));
 
             herd.awaitStreaming(1, 2);
         }

@@ -21,13 +21,13 @@ final class UnblockReplayIT {
 
     @Test
     void theOrderEndsOnlyTheReaderInTheWayAndHoldsNoClient() throws SQLException {
-        try (var herd = Herd.streaming(2);
+        try (var herd = LocalServers.streaming(2);
                 var blocker = herd.member(2).superuser();
                 var bystander = herd.member(2).superuser()) {
             var standby = herd.member(2);
             herd.member(1).execute("CREATE TABLE orders ()");
             Eventually.within(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> standby.query("SELECT to_regclass('orders') IS NOT NULL")
                             .equals("t"));
             blocker.setAutoCommit(false);
@@ -35,7 +35,7 @@ final class UnblockReplayIT {
             bystander.setAutoCommit(false);
             bystander.createStatement().execute("SELECT 1");
             herd.member(1).execute("ALTER TABLE orders ADD remark text");
-            Eventually.within(Herd.LIMIT, () -> standby.report().replayIsBlocked());
+            Eventually.within(LocalServers.LIMIT, () -> standby.report().replayIsBlocked());
             var wasHeld = new AtomicBoolean();
             var poolers = new DrainWorker.Poolers(hold -> wasHeld.compareAndSet(false, hold), OptionalInt::empty);
             var waiting = new Waiting(Ticker.system(), Thread::sleep);
@@ -53,7 +53,7 @@ final class UnblockReplayIT {
         }
     }
 
-    private static AgentConfig configOf(Herd.Animal member) {
+    private static AgentConfig configOf(LocalServers.Animal member) {
         var own = member.settings();
         return new AgentConfig(
                 own.instance(),

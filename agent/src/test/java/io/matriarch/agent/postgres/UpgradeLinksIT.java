@@ -36,7 +36,7 @@ final class UpgradeLinksIT {
     @ValueSource(ints = {15, 17})
     void noSubscriptionWorkerOrLoginTriggerWritesDuringPgUpgrade(int from) throws IOException {
         try (var servers = new UpgradingServers(from, bin(TO), Map.of("shared_preload_libraries", "pg_prewarm"));
-                var upstream = Herd.streaming(1)) {
+                var upstream = LocalServers.streaming(1)) {
             servers.build();
             var primary = servers.primary;
             var publisher = upstream.member(1);
@@ -78,11 +78,11 @@ final class UpgradeLinksIT {
         try (var servers = new UpgradingServers(15, bin(TO), Map.of())) {
             servers.herd.bootstrap(1);
             servers.succeeds(servers.primary, REHEARSE);
-            Herd.assertDone(servers.primary.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(servers.primary.server().stop(LocalServers.LIMIT));
             servers.succeeds(servers.primary, UPGRADE);
-            Herd.assertDone(servers.primary.server().startPrimary());
-            Herd.awaitState(servers.primary, ServerState.RUNNING);
-            Herd.assertDone(servers.primary.server().converge());
+            LocalServers.assertDone(servers.primary.server().startPrimary());
+            LocalServers.awaitState(servers.primary, ServerState.RUNNING);
+            LocalServers.assertDone(servers.primary.server().converge());
 
             servers.herd.join(2, 1);
 
@@ -96,10 +96,10 @@ final class UpgradeLinksIT {
             servers.build();
             var standby = servers.standby;
             var wal = standby.home().data().resolve("pg_wal");
-            Herd.assertDone(standby.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
             Files.createSymbolicLink(
                     wal, Files.move(wal, standby.home().directory().resolve("wal")));
-            Herd.assertDone(standby.server().startStandby(servers.primary.asUpstream()));
+            LocalServers.assertDone(standby.server().startStandby(servers.primary.asUpstream()));
             servers.primary.execute(
                     // FREEZE fills the visibility map, whatever the standby's feedback holds back.
                     "BEGIN; CREATE TABLE feed (id int); COPY feed FROM PROGRAM 'seq 1000' (FREEZE); COMMIT",
@@ -113,7 +113,7 @@ final class UpgradeLinksIT {
             Files.write(
                     servers.primary.home().data().resolve(name), new byte[3 * BLOCK_BYTES], StandardOpenOption.APPEND);
             Files.deleteIfExists(data.resolve(name + "_fsm"));
-            Herd.account().own(Files.createFile(data.resolve(name + "000")));
+            LocalServers.account().own(Files.createFile(data.resolve(name + "000")));
             servers.succeeds(servers.primary, UPGRADE);
 
             var table = data.resolve(name);
@@ -140,7 +140,7 @@ final class UpgradeLinksIT {
             assertThat(servers.succeeds(standby, VERIFY)).isEmpty();
             servers.succeeds(standby, LINK);
             servers.start();
-            Herd.assertDone(standby.server().promote(Herd.LIMIT));
+            LocalServers.assertDone(standby.server().promote(LocalServers.LIMIT));
             awaitRows(standby, 1000);
             assertThat(wal.toRealPath())
                     .as("an operator's link")
@@ -198,7 +198,7 @@ final class UpgradeLinksIT {
         }
     }
 
-    private static void subscribe(Herd.Animal subscriber, Herd.Animal publisher) {
+    private static void subscribe(LocalServers.Animal subscriber, LocalServers.Animal publisher) {
         var table = "CREATE TABLE feed (id int PRIMARY KEY)";
         publisher.execute(
                 table, "INSERT INTO feed SELECT generate_series(1, 100)", "CREATE PUBLICATION feed FOR TABLE feed");
@@ -210,13 +210,13 @@ final class UpgradeLinksIT {
                                 publisher.home().sockets(),
                                 publisher.settings().cluster().port()));
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(subscriber.query("SELECT srsubstate FROM pg_subscription_rel"))
                         .isEqualTo("r"));
     }
 
     /** On the servers that pg_upgrade starts. */
-    private static void writeAtLogin(Herd.Animal server, String condition) {
+    private static void writeAtLogin(LocalServers.Animal server, String condition) {
         server.execute(
                 "CREATE TABLE logins (at timestamptz)",
                 """
@@ -246,15 +246,15 @@ final class UpgradeLinksIT {
 
     private static void pgChecksums(String action, Path data) throws IOException {
         var words = List.of(bin(15).resolve("pg_checksums").toString(), action, "--no-sync", data.toString());
-        assertThat(new ProgramRunner(Herd.account(), Path.of("/")).run(words, Herd.LIMIT))
+        assertThat(new ProgramRunner(LocalServers.account(), Path.of("/")).run(words, LocalServers.LIMIT))
                 .isInstanceOfSatisfying(
-                        ProgramRunner.Ran.Exited.class,
+                        ProgramRunner.Result.Exited.class,
                         exited -> assertThat(exited.code()).as(exited.errors()).isZero());
     }
 
-    private static void awaitRows(Herd.Animal server, int rows) {
+    private static void awaitRows(LocalServers.Animal server, int rows) {
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(server.query("SELECT count(*) FROM feed")).isEqualTo(Integer.toString(rows)));
     }
 

@@ -46,7 +46,7 @@ final class UpgradeMemorySystemIT {
         var ran = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("."))
                 .run(words, Map.of(), Duration.ofHours(1), System.err::println);
 
-        assertThat(ran).isInstanceOfSatisfying(ProgramRunner.Ran.Exited.class, exited -> {
+        assertThat(ran).isInstanceOfSatisfying(ProgramRunner.Result.Exited.class, exited -> {
             assertThat(exited.code()).as(exited.errors()).isZero();
             assertThat(exited.errors()).doesNotContain("OutOfMemoryError");
         });
@@ -76,7 +76,7 @@ final class UpgradeMemorySystemIT {
         }
     }
 
-    private static void measure(UpgradingServers servers, Herd.Animal member, UpgradeStep step) {
+    private static void measure(UpgradingServers servers, LocalServers.Animal member, UpgradeStep step) {
         var start = System.nanoTime();
         servers.succeeds(member, step);
         System.err.printf(

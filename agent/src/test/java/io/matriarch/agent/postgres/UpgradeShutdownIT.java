@@ -28,7 +28,7 @@ final class UpgradeShutdownIT {
             var checkpointer = suspendCheckpointer(servers.standby);
             afterTheLimit(() -> Signal.CONT.send(checkpointer));
 
-            Herd.assertDone(servers.standby.server().stop(LIMIT));
+            LocalServers.assertDone(servers.standby.server().stop(LIMIT));
 
             assertThat(control(servers.standby).state()).isEqualTo("shut down in recovery");
             assertThat(control(servers.standby).checkpoint())
@@ -39,13 +39,13 @@ final class UpgradeShutdownIT {
     @Test
     @Timeout(180)
     void anAbortEndsTheWait() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var standby = herd.member(2);
             standby.server().upgrade().setAwaitsLinking(true);
             suspendCheckpointer(standby);
             afterTheLimit(() -> standby.server().upgrade().setAwaitsLinking(false));
 
-            Herd.assertDone(standby.server().stop(LIMIT));
+            LocalServers.assertDone(standby.server().stop(LIMIT));
 
             assertThat(control(standby).state()).isEqualTo("in archive recovery");
         }
@@ -56,7 +56,7 @@ final class UpgradeShutdownIT {
                 .execute(action);
     }
 
-    private static long suspendCheckpointer(Herd.Animal member) {
+    private static long suspendCheckpointer(LocalServers.Animal member) {
         var pid = Long.parseLong(member.query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"));
         Signal.STOP.send(pid);
         return pid;

@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres;
 
-import static io.matriarch.agent.postgres.Herd.assertDone;
+import static io.matriarch.agent.postgres.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -33,9 +33,9 @@ public final class UpgradingServers implements AutoCloseable {
     public static final int TO = 18;
     private static final OperationId UPGRADE = new OperationId("op");
 
-    final Herd herd;
-    public final Herd.Animal primary;
-    public final Herd.Animal standby;
+    final LocalServers herd;
+    public final LocalServers.Animal primary;
+    public final LocalServers.Animal standby;
     public final List<String> trusted = new ArrayList<>();
     private final int from;
     private Optional<UpgradedData> upgraded = Optional.empty();
@@ -43,8 +43,8 @@ public final class UpgradingServers implements AutoCloseable {
     public UpgradingServers(int from, Path newBin, Map<String, String> parameters) throws IOException {
         this.from = from;
         var usual = ClusterSettings.defaults().withMajorVersion(from);
-        var declared = Herd.declared(usual, usual.port(), List.of(), List.of(), new TreeMap<>(parameters));
-        herd = Herd.of(
+        var declared = LocalServers.declared(usual, usual.port(), List.of(), List.of(), new TreeMap<>(parameters));
+        herd = LocalServers.of(
                 2,
                 "",
                 declared,
@@ -74,7 +74,7 @@ public final class UpgradingServers implements AutoCloseable {
         herd.join(2, 1);
     }
 
-    StepResult run(Herd.Animal member, UpgradeStep step) {
+    StepResult run(LocalServers.Animal member, UpgradeStep step) {
         var order = new UpgradeMessage.Order(
                 UPGRADE, new Epoch(1), step, from, TO, upgraded, Optional.of(new UpgradeConsent(trusted, false)));
         var result = member.server()
@@ -88,43 +88,43 @@ public final class UpgradingServers implements AutoCloseable {
     }
 
     /** Returns the step's notes. */
-    public String succeeds(Herd.Animal member, UpgradeStep step) {
+    public String succeeds(LocalServers.Animal member, UpgradeStep step) {
         var result = run(member, step);
         assertThat(result.failure()).as(step.word()).isEmpty();
         return String.join("\n", result.notes());
     }
 
     /** Returns the reason. */
-    public String fails(Herd.Animal member, UpgradeStep step) {
+    public String fails(LocalServers.Animal member, UpgradeStep step) {
         return run(member, step).failure().orElseThrow(() -> new AssertionError(step.word() + " has succeeded"));
     }
 
     public void stop() throws IOException {
         stopPrimary();
         standby.server().upgrade().setAwaitsLinking(true);
-        assertDone(standby.server().stop(Herd.LIMIT));
+        assertDone(standby.server().stop(LocalServers.LIMIT));
         standby.server().upgrade().setAwaitsLinking(false);
     }
 
     /** Returns once the standby has replayed the shutdown checkpoint. */
     void stopPrimary() throws IOException {
-        assertDone(primary.server().stop(Herd.LIMIT));
+        assertDone(primary.server().stop(LocalServers.LIMIT));
         var checkpoint = control(primary).checkpoint();
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(standby.query("SELECT pg_last_wal_replay_lsn() > '%s'".formatted(checkpoint)))
                         .isEqualTo("t"));
     }
 
     public void start() {
         assertDone(primary.server().startPrimary());
-        Herd.awaitState(primary, ServerState.RUNNING);
+        LocalServers.awaitState(primary, ServerState.RUNNING);
         assertDone(primary.server().converge());
         assertDone(standby.server().startStandby(primary.asUpstream()));
         herd.awaitStreaming(2, 1);
     }
 
-    static ControlFile control(Herd.Animal member) throws IOException {
+    static ControlFile control(LocalServers.Animal member) throws IOException {
         return ControlBytes.read(member.home().data().resolve("global/pg_control"))
                 .orElseThrow();
     }

@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres;
 
-import static io.matriarch.agent.postgres.Herd.assertDone;
+import static io.matriarch.agent.postgres.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.parameter.PendingParameters;
@@ -24,7 +24,7 @@ class UserLocksIT {
 
     @Test
     void noDutyWaitsForARelationThatEveryRoleMayLock() throws SQLException {
-        try (var herd = Herd.streaming(2);
+        try (var herd = LocalServers.streaming(2);
                 var user = herd.member(1).superuser()) {
             var primary = herd.member(1);
             var standby = herd.member(2);
@@ -33,7 +33,7 @@ class UserLocksIT {
 
             assertDone(primary.server().converge());
             assertDone(
-                    primary.server().count(Epoch.NONE, StandbySet.NONE, false).outcome());
+                    primary.server().setSynchronousStandbys(Epoch.NONE, StandbySet.NONE, false).outcome());
             assertDone(primary.server().commit());
             assertThat(primary.report().state()).isEqualTo(ServerState.RUNNING);
             herd.awaitStreaming(2, 1);
@@ -41,13 +41,13 @@ class UserLocksIT {
                     .isEqualTo("AccessExclusiveLock");
             assertDone(standby.server().detach());
             assertThat(standby.report().state()).isEqualTo(ServerState.RUNNING);
-            assertDone(standby.server().promote(Herd.LIMIT));
+            assertDone(standby.server().promote(LocalServers.LIMIT));
         }
     }
 
     @Test
     void newSessionsWaitForNoSystemView() throws SQLException {
-        try (var herd = Herd.streaming(1);
+        try (var herd = LocalServers.streaming(1);
                 var admin = herd.member(1).superuser()) {
             var primary = herd.member(1);
             // LOCK would include the catalogs behind a view.
@@ -58,20 +58,20 @@ class UserLocksIT {
             }
 
             try (var session = primary.superuser()) {
-                var report = new Look(new PendingParameters()).at(session);
+                var report = new StatusQuery(new PendingParameters()).run(session);
                 assertThat(report.isWritable()).isTrue();
                 assertThat(SiteQuery.on(session).system())
                         .isEqualTo(report.system().orElseThrow());
             }
             assertDone(
-                    primary.server().count(Epoch.NONE, StandbySet.NONE, false).outcome());
+                    primary.server().setSynchronousStandbys(Epoch.NONE, StandbySet.NONE, false).outcome());
             assertDone(primary.server().commit());
         }
     }
 
     @Test
     void aPrimarysOpenSessionPollsWhileEveryCatalogIsLocked() throws SQLException {
-        try (var herd = Herd.streaming(1);
+        try (var herd = LocalServers.streaming(1);
                 var admin = herd.member(1).superuser()) {
             var primary = herd.member(1);
             var before = primary.report().position().orElseThrow();
@@ -90,16 +90,16 @@ class UserLocksIT {
 
     @Test
     void aReconfigurationDoesNotUndoAChangeOfTheSynchronousSetBesideIt() {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             herd.bootstrap(1);
             var primary = herd.member(1);
             var other = StandbySet.of(List.of(herd.member(2).settings().instance()));
             var changes = CompletableFuture.runAsync(() -> {
                 for (var round = 0; round < 20; round++) {
                     var set = round % 2 == 0 ? other : StandbySet.NONE;
-                    assertDone(primary.server().count(Epoch.NONE, set, false).outcome());
+                    assertDone(primary.server().setSynchronousStandbys(Epoch.NONE, set, false).outcome());
                     assertThat(primary.query("SHOW synchronous_standby_names"))
-                            .isEqualTo(Configuration.waitingFor(Epoch.NONE, set));
+                            .isEqualTo(Configuration.standbyNamesFor(Epoch.NONE, set));
                     assertThat(primary.server().isAsync()).isTrue();
                 }
             });
@@ -107,7 +107,7 @@ class UserLocksIT {
                 assertDone(primary.server().reconfigure(primary.settings()));
             }
             changes.join();
-            assertDone(primary.server().count(new Epoch(1), other, false).outcome());
+            assertDone(primary.server().setSynchronousStandbys(new Epoch(1), other, false).outcome());
             assertThat(primary.server().isAsync()).isFalse();
         }
     }

@@ -18,7 +18,7 @@ class UserSettingsIT {
 
     @Test
     void noSessionDefaultAndNoPasswordKeepsTheAgentOut() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             primary.execute(
@@ -33,38 +33,38 @@ class UserSettingsIT {
                     "ALTER ROLE postgres SET session_preload_libraries = missing",
                     "ALTER ROLE postgres PASSWORD 'another'");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(primary.server().stop(Herd.LIMIT));
-            Herd.assertDone(standby.server().stop(Herd.LIMIT));
-            Herd.assertDone(primary.server().startPrimary());
-            Herd.assertDone(standby.server().startStandby(primary.asUpstream()));
+            LocalServers.assertDone(primary.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(primary.server().startPrimary());
+            LocalServers.assertDone(standby.server().startStandby(primary.asUpstream()));
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(primary.server().commit());
-            Herd.assertDone(primary.server().converge());
+            LocalServers.assertDone(primary.server().commit());
+            LocalServers.assertDone(primary.server().converge());
 
             // The primary diverges, and is rewound.
-            Herd.assertDone(standby.server().detach());
-            Herd.assertDone(standby.server().promote(Herd.LIMIT));
-            Herd.assertDone(standby.server().converge());
-            Herd.assertDone(standby.server().checkpoint(false));
-            Herd.assertDone(primary.server().commit());
-            Herd.assertDone(primary.server().kill());
-            assertThat(primary.server().fitFor(standby.asUpstream())).isInstanceOf(Fit.Diverged.class);
-            Herd.assertDone(primary.server().rewindTo(standby.asUpstream()));
-            Herd.assertDone(primary.server().startStandby(standby.asUpstream()));
+            LocalServers.assertDone(standby.server().detach());
+            LocalServers.assertDone(standby.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(standby.server().converge());
+            LocalServers.assertDone(standby.server().checkpoint(false));
+            LocalServers.assertDone(primary.server().commit());
+            LocalServers.assertDone(primary.server().kill());
+            assertThat(primary.server().compareWith(standby.asUpstream())).isInstanceOf(Fit.Diverged.class);
+            LocalServers.assertDone(primary.server().rewindTo(standby.asUpstream()));
+            LocalServers.assertDone(primary.server().startStandby(standby.asUpstream()));
             herd.awaitStreaming(1, 2);
         }
     }
 
     @Test
     void alterSystemIsShownAndTheLoggingCollectorWorks() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             primary.execute("ALTER SYSTEM SET work_mem = '9MB'", "ALTER SYSTEM SET max_replication_slots = 99");
             primary.execute("ALTER SYSTEM SET fsync = off");
             primary.execute("ALTER SYSTEM SET max_wal_senders = 0");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(primary.report().parameters().orElseThrow().sentences())
                             .contains(
                                     "ALTER SYSTEM overrides max_replication_slots, work_mem on this instance",
@@ -83,18 +83,18 @@ class UserSettingsIT {
             for (var member : List.of(primary, standby)) {
                 var declared = new TreeMap<>(Map.of(
                         "logging_collector", "on", "log_destination", formats.get(member.equals(primary) ? 0 : 1)));
-                Herd.assertDone(member.server()
+                LocalServers.assertDone(member.server()
                         .reconfigure(member.settings()
                                 .withCluster(member.settings().cluster().withParameters(declared))));
-                Herd.assertDone(member.server().stop(Herd.LIMIT));
-                Herd.assertDone(
+                LocalServers.assertDone(member.server().stop(LocalServers.LIMIT));
+                LocalServers.assertDone(
                         member.equals(primary)
                                 ? member.server().startPrimary()
                                 : member.server().startStandby(primary.asUpstream()));
-                Herd.awaitState(member, ServerState.RUNNING);
+                LocalServers.awaitState(member, ServerState.RUNNING);
             }
             herd.awaitStreaming(2, 1);
-            assertThat(ServerLog.collected(primary.home().data()))
+            assertThat(ServerLog.collectorFiles(primary.home().data()))
                     .singleElement()
                     .satisfies(file ->
                             assertThat(file).hasParent(primary.home().logs()).hasExtension("csv"));
@@ -103,17 +103,17 @@ class UserSettingsIT {
                     "ALTER ROLE replicator PASSWORD 'another'",
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(standby.report().failure().orElse(""))
                             .contains("password authentication failed for user \"replicator\""));
-            Herd.assertDone(primary.server().converge());
+            LocalServers.assertDone(primary.server().converge());
             herd.awaitStreaming(2, 1);
             assertThat(standby.report().failure()).isEmpty();
 
-            var log = ServerLog.collected(primary.home().data()).getFirst();
+            var log = ServerLog.collectorFiles(primary.home().data()).getFirst();
             var before = Files.readString(log).length();
-            Herd.assertDone(primary.server()
-                    .stop(Herd.LIMIT, Optional.of(standby.settings().instance())));
+            LocalServers.assertDone(primary.server()
+                    .stop(LocalServers.LIMIT, Optional.of(standby.settings().instance())));
             assertThat(Files.readString(log).substring(before))
                     .as("a switchover needs no shutdown")
                     .doesNotContain("received fast shutdown request");

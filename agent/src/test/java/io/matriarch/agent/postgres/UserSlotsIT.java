@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.matriarch.agent.postgres.Herd.Animal;
+import io.matriarch.agent.postgres.LocalServers.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.Quoting;
@@ -43,8 +43,8 @@ class UserSlotsIT {
 
     @Test
     void consumersGoOnWithoutAGapOverFiveChangesOfPrimary(@TempDir Path out) throws IOException {
-        try (var herd = Herd.streaming(2);
-                var other = Herd.streaming(1)) {
+        try (var herd = LocalServers.streaming(2);
+                var other = LocalServers.streaming(1)) {
             var first = herd.member(1);
             var hosts = "host=%s,%s port=%d user=replicator target_session_attrs=read-write"
                     .formatted(
@@ -62,7 +62,7 @@ class UserSlotsIT {
                     "CREATE TABLE t (i int PRIMARY KEY)",
                     "CREATE SUBSCRIPTION subscriber CONNECTION %s PUBLICATION everything"
                             .formatted(Quoting.literal(hosts + " dbname=postgres password="
-                                    + Quoting.connectionValue(Herd.REPLICATION_PASSWORD.value()))));
+                                    + Quoting.connectionValue(LocalServers.REPLICATION_PASSWORD.value()))));
             var changes = out.resolve("changes");
             var wal = Files.createDirectory(out.resolve("wal"));
             consume(
@@ -87,7 +87,7 @@ class UserSlotsIT {
                 primary.execute("INSERT INTO t VALUES (%d)".formatted(2 * round - 1));
                 var segment = primary.query("SELECT pg_walfile_name(pg_switch_wal())");
                 var all = IntStream.range(1, 2 * round).boxed().toList();
-                Eventually.asserting(Herd.LIMIT, () -> {
+                Eventually.asserting(LocalServers.LIMIT, () -> {
                     assertThat(changes)
                             .content()
                             .contains(all.stream()
@@ -123,10 +123,10 @@ class UserSlotsIT {
             end();
             subscriber.execute("DROP SUBSCRIPTION subscriber");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> primary.execute(
                             "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name IN ('changes', 'wal')"));
-            Eventually.asserting(Herd.LIMIT, () -> {
+            Eventually.asserting(LocalServers.LIMIT, () -> {
                 assertThat(standby.report().userSlots().warnings())
                         .singleElement()
                         .asString()
@@ -143,28 +143,28 @@ class UserSlotsIT {
 
     @Test
     void anUpgradeRestartsNoStandbyAndASlotThatIsLostIsNamed() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             herd.member(2).server().close();
             primary.execute("SELECT pg_create_logical_replication_slot('changes', 'test_decoding')");
             Files.delete(herd.member(2).home().directory().resolve("slots"));
             try (var upgraded = herd.member(2).afterAgentRestart()) {
                 Eventually.asserting(
-                        Herd.LIMIT,
-                        () -> assertThat(upgraded.observe(Herd.LOOK).userSlots().sentences())
+                        LocalServers.LIMIT,
+                        () -> assertThat(upgraded.observe(LocalServers.LOOK).userSlots().sentences())
                                 .singleElement()
                                 .asString()
                                 .contains(SlotReport.NOT_READY, "at the next restart"));
-                var slots = upgraded.observe(Herd.LOOK).userSlots();
+                var slots = upgraded.observe(LocalServers.LOOK).userSlots();
                 assertThat(slots.wantsRestart()).isFalse();
                 assertThat(slots.lacking(primary.report().userSlots()))
                         .singleElement()
                         .asString()
                         .contains("changes");
 
-                Herd.assertDone(primary.server().kill());
-                Herd.assertDone(upgraded.promote(Herd.LIMIT));
-                assertThat(upgraded.observe(Herd.LOOK).userSlots().warnings())
+                LocalServers.assertDone(primary.server().kill());
+                LocalServers.assertDone(upgraded.promote(LocalServers.LIMIT));
+                assertThat(upgraded.observe(LocalServers.LOOK).userSlots().warnings())
                         .singleElement()
                         .asString()
                         .contains("changes was lost");
@@ -177,12 +177,12 @@ class UserSlotsIT {
 
     @Test
     void aCopyIsDroppedOnlyOnTheWordOfTheOtherSitesPrimary() throws IOException {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             var primary = herd.member(1);
             herd.member(3).server().close();
             primary.execute("SELECT pg_create_physical_replication_slot('consumer', true)");
             var copies = "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'consumer'";
-            Eventually.asserting(Herd.LIMIT, () -> {
+            Eventually.asserting(LocalServers.LIMIT, () -> {
                 herd.member(2).report();
                 assertThat(herd.member(2).query(copies)).isEqualTo("1");
             });
@@ -208,18 +208,18 @@ class UserSlotsIT {
                 "upstream",
                 source.settings().address(),
                 source.settings().cluster().port());
-        var ledger = new SlotLedger(standby.home().directory().resolve("slots"), new ServerFiles(Herd.account()));
+        var ledger = new SlotLedger(standby.home().directory().resolve("slots"), new ServerFiles(LocalServers.account()));
         try (var copies = new SlotCopies(standby.home(), standby.settings(), upstream, ledger, Ticker.system())) {
             assertThat(copies.round(true)).isPresent();
         }
     }
 
     private static void awaitCopies(Animal primary, Animal standby, List<String> names) {
-        Eventually.asserting(Herd.LIMIT, () -> {
+        Eventually.asserting(LocalServers.LIMIT, () -> {
             var slots = standby.report().userSlots();
             if (slots.wantsRestart()) {
-                Herd.assertDone(standby.server().stop(Herd.LIMIT));
-                Herd.assertDone(standby.server().startStandby(primary.asUpstream()));
+                LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
+                LocalServers.assertDone(standby.server().startStandby(primary.asUpstream()));
             }
             assertThat(slots.ready()).as("%s", slots).isEqualTo(names);
             assertThat(primary.report().userSlots().ready()).isEqualTo(names);
@@ -228,11 +228,11 @@ class UserSlotsIT {
 
     @Test
     void slotsThatPostgresSynchronizesFollowEveryChangeOfPrimary() {
-        assumeTrue(!Herd.PROGRAMS.isEmpty() && programs().major() >= 17, "takes minutes: ./dev matrix 17");
+        assumeTrue(!LocalServers.PROGRAMS.isEmpty() && programs().major() >= 17, "takes minutes: ./dev matrix 17");
         var settings = ClusterSettings.defaults()
                 .withParameters(new TreeMap<>(
                         Map.of("sync_replication_slots", "on", "synchronized_standby_slots", "pg_herd_1, pg_herd_2")));
-        try (var herd = Herd.of(2, "", settings, new TreeMap<>())) {
+        try (var herd = LocalServers.of(2, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
             herd.join(2, 1);
             herd.member(1)
@@ -275,28 +275,28 @@ class UserSlotsIT {
         assertThat(primary.report().userSlots().warnings()).isEmpty();
     }
 
-    private static void changePrimary(Herd herd, int leader, boolean crash, SlotReport expected) {
+    private static void changePrimary(LocalServers herd, int leader, boolean crash, SlotReport expected) {
         var old = herd.member(leader);
         var next = herd.member(3 - leader);
         if (crash) {
             herd.awaitStreaming(3 - leader, leader);
-            Herd.assertDone(old.server().kill());
-            Herd.assertDone(next.server().detach());
+            LocalServers.assertDone(old.server().kill());
+            LocalServers.assertDone(next.server().detach());
             diverge(old);
         } else {
-            Herd.assertDone(
-                    old.server().stop(Herd.LIMIT, Optional.of(next.settings().instance())));
+            LocalServers.assertDone(
+                    old.server().stop(LocalServers.LIMIT, Optional.of(next.settings().instance())));
         }
-        Herd.assertDone(next.server().promote(Herd.LIMIT));
-        Herd.assertDone(next.server().converge());
-        Herd.assertDone(next.server().checkpoint(false));
+        LocalServers.assertDone(next.server().promote(LocalServers.LIMIT));
+        LocalServers.assertDone(next.server().converge());
+        LocalServers.assertDone(next.server().checkpoint(false));
         assertThat(next.report().userSlots()).isEqualTo(expected);
-        assertThat(old.server().fitFor(next.asUpstream()))
+        assertThat(old.server().compareWith(next.asUpstream()))
                 .isInstanceOf(crash ? Fit.Diverged.class : Fit.CanStream.class);
-        Herd.assertDone(old.server().rewindTo(next.asUpstream()));
-        Herd.assertDone(old.server().startStandby(next.asUpstream()));
+        LocalServers.assertDone(old.server().rewindTo(next.asUpstream()));
+        LocalServers.assertDone(old.server().startStandby(next.asUpstream()));
         herd.awaitStreaming(leader, 3 - leader);
-        Herd.assertDone(old.server().converge());
+        LocalServers.assertDone(old.server().converge());
     }
 
     /** Crash recovery writes a checkpoint that neither the standby nor a consumer gets, which makes a rewind necessary. */
@@ -307,14 +307,14 @@ class UserSlotsIT {
                 "-D",
                 stopped.home().data().toString(),
                 "postgres");
-        assertThat(new ProgramRunner(Herd.account(), stopped.home().directory()).run(words, Herd.LIMIT))
+        assertThat(new ProgramRunner(LocalServers.account(), stopped.home().directory()).run(words, LocalServers.LIMIT))
                 .isInstanceOfSatisfying(
-                        ProgramRunner.Ran.Exited.class,
+                        ProgramRunner.Result.Exited.class,
                         exited -> assertThat(exited.code()).as(exited.errors()).isZero());
     }
 
     private static Programs programs() {
-        return ((Programs.Search.Found) Programs.find(Herd.PROGRAMS, Optional.empty())).programs();
+        return ((Programs.Search.Found) Programs.find(LocalServers.PROGRAMS, Optional.empty())).programs();
     }
 
     private void consume(Path out, String program, String... arguments) throws IOException {
@@ -324,7 +324,7 @@ class UserSlotsIT {
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(out.resolve(program + ".log").toFile());
-        builder.environment().put("PGPASSWORD", Herd.REPLICATION_PASSWORD.value());
+        builder.environment().put("PGPASSWORD", LocalServers.REPLICATION_PASSWORD.value());
         consumers.add(builder.start());
     }
 }

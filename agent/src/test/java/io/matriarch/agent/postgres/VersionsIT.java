@@ -31,7 +31,7 @@ class VersionsIT {
                 usual.roles(),
                 usual.databases(),
                 usual.etcdEndpoints());
-        try (var herd = Herd.of(2, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(2, "", declared, new TreeMap<>())) {
             herd.bootstrap(1);
             herd.join(2, 1);
             var primary = herd.member(1);
@@ -40,12 +40,12 @@ class VersionsIT {
 
             primary.execute("CREATE TABLE t AS SELECT 1", "SELECT pg_switch_wal()");
             Eventually.within(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> Processes.in(primary.home().data()).stream()
                             .anyMatch(process -> process.command().equals("sleep")));
             // A shutdown that waited for the archiver would outlast the test.
             assertThat(CompletableFuture.supplyAsync(() -> primary.server().stop(Duration.ofMinutes(10))))
-                    .succeedsWithin(Herd.LIMIT)
+                    .succeedsWithin(LocalServers.LIMIT)
                     .isEqualTo(new PostgresServer.Outcome.Done());
             assertThat(primary.server().inspect())
                     .isInstanceOfSatisfying(

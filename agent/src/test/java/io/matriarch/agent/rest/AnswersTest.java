@@ -76,10 +76,10 @@ class AnswersTest {
     }
 
     /** etcd does not answer, and PostgreSQL's start time is unknown. */
-    static final Inquiry NOBODY = inquiry(new TreeMap<>(), Optional.empty());
+    static final Lookups NOBODY = lookups(new TreeMap<>(), Optional.empty());
 
-    private static Inquiry inquiry(SortedMap<String, String> keys, Optional<Instant> startedAt) {
-        return new Inquiry() {
+    private static Lookups lookups(SortedMap<String, String> keys, Optional<Instant> startedAt) {
+        return new Lookups() {
             @Override
             public SortedMap<String, String> inEtcd(List<String> names) {
                 var asked = new TreeMap<>(keys);
@@ -403,7 +403,7 @@ class AnswersTest {
         var failsafe = new Snapshot(
                 seen.report(),
                 CONFIG,
-                seen.authorityUntilNanos(),
+                seen.writeDeadlineNanos(),
                 true,
                 false,
                 Optional.of(NOW),
@@ -436,7 +436,7 @@ class AnswersTest {
                 Optional.empty(),
                 List.of(),
                 CONFIG.lease(),
-                ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), rpoBytes),
+                ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), rpoBytes),
                 List.of(new Member(SELF, new NodeAddress("10.10.10.12")), other),
                 new Secret("a"),
                 new Secret("b"),
@@ -495,7 +495,7 @@ class AnswersTest {
                 "{\"state\":\"running\",\"role\":\"primary\",\"xlog_location\":5700,\"timeline\":2,\"tags\":{}}"));
         var body = new ObjectMapper()
                 .readTree(
-                        Answers.of("/cluster", new TreeMap<>(), follower(0), inquiry(keys, Optional.empty()), NOW, true)
+                        Answers.of("/cluster", new TreeMap<>(), follower(0), lookups(keys, Optional.empty()), NOW, true)
                                 .body());
         assertThat(body.get("members").toString())
                 .isEqualTo(
@@ -531,7 +531,7 @@ class AnswersTest {
         var seen = new Snapshot(
                 usual.report(),
                 paused,
-                usual.authorityUntilNanos(),
+                usual.writeDeadlineNanos(),
                 false,
                 false,
                 Optional.empty(),
@@ -555,12 +555,12 @@ class AnswersTest {
 
     @Test
     void sinceWhenPostgresqlRunsIsLookedUp() throws Exception {
-        var inquiry = inquiry(new TreeMap<>(), Optional.of(Instant.EPOCH.plusSeconds(7)));
-        assertThat(Answers.of("/metrics", new TreeMap<>(), leader(), inquiry, NOW, true)
+        var lookups = lookups(new TreeMap<>(), Optional.of(Instant.EPOCH.plusSeconds(7)));
+        assertThat(Answers.of("/metrics", new TreeMap<>(), leader(), lookups, NOW, true)
                         .body())
                 .contains("patroni_postmaster_start_time{scope=\"pg-test\",name=\"pg-test-1\"} 7\n");
         assertThat(new ObjectMapper()
-                        .readTree(Answers.of("/patroni", new TreeMap<>(), leader(), inquiry, NOW, true)
+                        .readTree(Answers.of("/patroni", new TreeMap<>(), leader(), lookups, NOW, true)
                                 .body())
                         .get("postmaster_start_time")
                         .asText())

@@ -134,7 +134,7 @@ class Patroni4AnswersTest {
     static AgentConfig config(PatroniTags tags) {
         var address = new NodeAddress("10.10.10.12");
         var settings = ClusterSettings.defaults()
-                .withBounds(Duration.ofSeconds(30), 0)
+                .withRtoAndRpo(Duration.ofSeconds(30), 0)
                 .withParameters(new TreeMap<>(Map.of("max_connections", "101")))
                 .withNamed(new TreeMap<>(Map.of("pg_sync_strict", "false", "pg_sync_node_count", "2")));
         return new AgentConfig(
@@ -186,7 +186,7 @@ class Patroni4AnswersTest {
     }
 
     private record OnlyTheSyncKey(Optional<StandbyRecord> synchronous, Optional<Instant> startedAt, Instant now)
-            implements Inquiry {
+            implements Lookups {
         @Override
         public SortedMap<String, String> inEtcd(List<String> names) {
             return new TreeMap<>();

@@ -1,14 +1,14 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.sidecar.AddressKeeper.Wish;
-import io.matriarch.lease.EtcdAddressKey;
+import io.matriarch.agent.sidecar.VirtualIpKeeper.Desired;
+import io.matriarch.lease.EtcdVirtualIpKey;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.protocol.agent.EtcdAccess;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.spec.VirtualIpSpec;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,17 +25,17 @@ final class AddressHolder {
             new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2));
 
     /** Wanted on a host of that name, whose own address is {@code own}. */
-    static Wish wish(String host, String own, String virtual, Optional<Epoch> leads) {
-        var spec = new VirtualAddressSpec(new NodeAddress(virtual), 24, Optional.empty());
-        return Wish.of(
+    static Desired wish(String host, String own, String virtual, Optional<Epoch> leads) {
+        var spec = new VirtualIpSpec(new NodeAddress(virtual), 24, Optional.empty());
+        return Desired.of(
                 new HostAddress(List.of("ip", "netns", "exec", host), spec, new NodeAddress(own)),
                 LEADER,
                 /* quorum= */ true,
                 leads);
     }
 
-    static EtcdAddressKey key(String endpoint, String instance) {
-        return new EtcdAddressKey(
+    static EtcdVirtualIpKey key(String endpoint, String instance) {
+        return new EtcdVirtualIpKey(
                 List.of(endpoint),
                 new EtcdAdmission(EtcdAccess.OPEN),
                 "/pg/",
@@ -46,7 +46,7 @@ final class AddressHolder {
     /** Endpoint of etcd, instance, host, its own address, the virtual one. */
     public static void main(String... words) throws IOException {
         try (var key = key(words[0], words[1]);
-                var keeper = new AddressKeeper(InstanceId.parse(words[1]), key, Ticker.system(), new Troubles())) {
+                var keeper = new VirtualIpKeeper(InstanceId.parse(words[1]), key, Ticker.system(), new Conditions())) {
             keeper.consider(wish(words[2], words[3], words[4], Optional.of(new Epoch(1))));
             var _ = System.in.read();
         }

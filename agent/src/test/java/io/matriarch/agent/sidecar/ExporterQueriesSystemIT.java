@@ -13,7 +13,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.net.URI;
@@ -184,14 +184,14 @@ final class ExporterQueriesSystemIT {
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
                 ClusterSettings.defaults()
                         .withMajorVersion(major)
-                        .withPeriphery(Periphery.NONE.withMetrics(
+                        .withPeriphery(SidecarSettings.NONE.withMetrics(
                                 new MetricsSpec(Optional.of(port), Optional.empty(), Optional.empty()))),
                 List.of(),
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>(Map.of(MetricsSpec.ROLE.name(), new Secret(PASSWORD))));
         var sidecar = PostgresExporter.of(
-                        new Situation(config, Optional.empty(), false, Optional.empty(), false, Optional.empty()),
+                        new SidecarFacts(config, Optional.empty(), false, Optional.empty(), false, Optional.empty()),
                         PostgresExporter.collectorsOf(program, commands))
                 .orElseThrow();
         var home = Files.createDirectory(directory.resolve("exporter-" + port));
@@ -237,7 +237,7 @@ final class ExporterQueriesSystemIT {
 
     private String run(String... command) {
         var ran = commands.run(List.of(command), LIMIT);
-        if (ran instanceof ProgramRunner.Ran.Exited exited && exited.succeeded()) {
+        if (ran instanceof ProgramRunner.Result.Exited exited && exited.succeeded()) {
             return exited.output().strip();
         }
         throw new AssertionError(ran);

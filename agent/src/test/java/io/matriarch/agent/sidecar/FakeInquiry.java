@@ -1,6 +1,6 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.rest.Inquiry;
+import io.matriarch.agent.rest.Lookups;
 import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import java.time.Instant;
@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** For a REST port whose etcd has at most a leader key. */
-final class FakeInquiry implements Inquiry {
+final class FakeInquiry implements Lookups {
 
     volatile boolean hasLeader;
 

@@ -14,7 +14,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
@@ -49,9 +49,9 @@ class HaproxyIT {
 
     @Test
     void closesAClientThatIsStillBeingConnectedWhenItsSessionIsShutDown(@TempDir Path directory) throws Exception {
-        var situation = situation(directory);
+        var facts = facts(directory);
         var agent = HttpServer.create(
-                new InetSocketAddress(ADDRESS, situation.config().settings().restPort()), 0);
+                new InetSocketAddress(ADDRESS, facts.config().settings().restPort()), 0);
         agent.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
@@ -66,7 +66,7 @@ class HaproxyIT {
         try (var host = new LosableHost(SERVER, SERVER);
                 var client = new Socket()) {
             host.lose();
-            var sidecar = TestSidecars.haproxy(situation).orElseThrow();
+            var sidecar = TestSidecars.haproxy(facts).orElseThrow();
             assertThat(haproxy.prepare(sidecar)).isEmpty();
             haproxy.start(sidecar);
             Eventually.within(
@@ -88,11 +88,11 @@ class HaproxyIT {
 
     @Test
     void tellsTheAgentWhatItNeedsToHoldAnAnswer(@TempDir Path directory) throws Exception {
-        var situation = situation(directory);
+        var facts = facts(directory);
         var status = new AtomicInteger(200);
         var checks = new ConcurrentSkipListSet<String>();
         var agent = HttpServer.create(
-                new InetSocketAddress(ADDRESS, situation.config().settings().restPort()), 0);
+                new InetSocketAddress(ADDRESS, facts.config().settings().restPort()), 0);
         var oldWorkers = new AtomicReference<String>();
         agent.createContext("/", exchange -> {
             var headers = exchange.getRequestHeaders();
@@ -112,7 +112,7 @@ class HaproxyIT {
                 new Waiting(Ticker.system(), Pause.real()),
                 new FormerPrimaryProbe(Ticker.system()));
         try {
-            var sidecar = TestSidecars.haproxy(situation).orElseThrow();
+            var sidecar = TestSidecars.haproxy(facts).orElseThrow();
             assertThat(haproxy.prepare(sidecar)).isEmpty();
             haproxy.start(sidecar);
             Eventually.within(TIMEOUT, () -> checks.contains("UP, wait=3"));
@@ -137,7 +137,7 @@ class HaproxyIT {
         var pooler = new PoolerSpec(
                 SERVER.getPort(), PoolMode.TRANSACTION, List.of(), List.of(), Optional.empty(), Optional.empty());
 
-        assertThat(TestSidecars.haproxy(situation(directory, Optional.of(pooler)))
+        assertThat(TestSidecars.haproxy(facts(directory, Optional.of(pooler)))
                         .orElseThrow()
                         .files()
                         .get("haproxy.cfg"))
@@ -153,7 +153,7 @@ class HaproxyIT {
         assertThat(HaproxyVersion.installed(new ProgramRunner(OsAccount.ofThisProcess(), directory))
                         .map(HaproxyVersion::takesFilter))
                 .contains(true);
-        assertThat(TestSidecars.haproxy(situation(directory), false).orElseThrow().files().get("haproxy.cfg"))
+        assertThat(TestSidecars.haproxy(facts(directory), false).orElseThrow().files().get("haproxy.cfg"))
                 .doesNotContain("filter");
     }
 
@@ -167,11 +167,11 @@ class HaproxyIT {
         }
     }
 
-    private static Situation situation(Path directory) {
-        return situation(directory, Optional.empty());
+    private static SidecarFacts facts(Path directory) {
+        return facts(directory, Optional.empty());
     }
 
-    private static Situation situation(Path directory, Optional<PoolerSpec> pooler) {
+    private static SidecarFacts facts(Path directory, Optional<PoolerSpec> pooler) {
         var self = new Member(InstanceId.parse("pg-lost-1"), new NodeAddress(ADDRESS));
         var service = new ServiceSpec(
                 "default",
@@ -192,12 +192,12 @@ class HaproxyIT {
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
                 ClusterSettings.defaults()
-                        .withPeriphery(new Periphery(List.of(service), Optional.of(new BalancerSpec(STATS_PORT)))
+                        .withPeriphery(new SidecarSettings(List.of(service), Optional.of(new BalancerSpec(STATS_PORT)))
                                 .withPooler(pooler)),
                 List.of(self),
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty());
+        return new SidecarFacts(config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty());
     }
 }

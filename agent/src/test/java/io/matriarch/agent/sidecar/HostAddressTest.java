@@ -3,7 +3,7 @@ package io.matriarch.agent.sidecar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.spec.VirtualIpSpec;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +17,7 @@ class HostAddressTest {
         var slowCheck = "case \"$*\" in *show*) exec sleep 60 ;; *) echo cannot delete >&2; exit 2 ;; esac";
         var address = new HostAddress(
                 List.of("sh", "-c", slowCheck),
-                new VirtualAddressSpec(new NodeAddress("127.7.9.2"), 8, Optional.ofNullable(device)),
+                new VirtualIpSpec(new NodeAddress("127.7.9.2"), 8, Optional.ofNullable(device)),
                 new NodeAddress("127.7.9.1"));
 
         assertThat(address.drop()).hasValueSatisfying(why -> assertThat(why).contains(complaint));

@@ -20,7 +20,7 @@ import io.matriarch.protocol.spec.AccessRule.Line;
 import io.matriarch.protocol.spec.AccessRule.Scope;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
@@ -54,7 +54,7 @@ class PgbouncerTest {
             boolean betweenLeaders,
             Optional<Boolean> serverAway,
             Optional<PoolerSpec.Encryption> encryption) {
-        return TestSidecars.poolers(new Situation(
+        return TestSidecars.poolers(new SidecarFacts(
                 config(encryption), Optional.of(leader), betweenLeaders, serverAway, false, Optional.empty()));
     }
 
@@ -83,7 +83,7 @@ class PgbouncerTest {
                 Optional.empty(),
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                ClusterSettings.defaults().withPeriphery(Periphery.NONE.withPooler(Optional.of(pooler))),
+                ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withPooler(Optional.of(pooler))),
                 List.of(
                         new Member(SELF, new NodeAddress("10.10.10.11")),
                         new Member(OTHER, new NodeAddress("10.10.10.12"))),
@@ -154,7 +154,7 @@ class PgbouncerTest {
         var config = config(Optional.empty())
                 .with(new TlsConfig(certificate, "roots", TlsConfig.Mode.REQUIRED, new TreeMap<>(), List.of()));
 
-        assertThat(TestSidecars.poolers(new Situation(config, Optional.of(OTHER), false, Optional.empty(), false, Optional.empty())))
+        assertThat(TestSidecars.poolers(new SidecarFacts(config, Optional.of(OTHER), false, Optional.empty(), false, Optional.empty())))
                 .extracting(pooler -> line(pooler, "pgbouncer.ini", "client_tls_ca_file"))
                 .containsExactly("client_tls_ca_file = root.crt", "client_tls_ca_file = root.crt");
     }
@@ -189,9 +189,9 @@ class PgbouncerTest {
 
     @Test
     void aVersionGetsOnlyTheSettingsThatItKnows() {
-        var situation = new Situation(
+        var facts = new SidecarFacts(
                 config(Optional.empty()), Optional.of(SELF), false, Optional.empty(), false, Optional.empty());
-        var files = Pgbouncer.of(situation, Optional.empty(), TestSidecars.UNKNOWN_ACCESS)
+        var files = Pgbouncer.of(facts, Optional.empty(), TestSidecars.UNKNOWN_ACCESS)
                 .getLast()
                 .files();
 

@@ -16,7 +16,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
@@ -74,13 +74,13 @@ final class PoolerLoginsIT {
     private final LosableHost oldHost = host(OLD_PRIMARY);
     private final LosableHost newHost = host(NEW_PRIMARY);
     private final List<CompletableFuture<String>> heldLogins = new ArrayList<>();
-    private SidecarKeeper keeper;
+    private SidecarSupervisor keeper;
 
     PoolerLoginsIT(@TempDir Path directory) throws IOException {
         this.directory = directory;
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
         console = new PoolerConsole(directory.resolve(Pgbouncer.OF_LEADER).resolve(Pgbouncer.socket(PORT)), WAITING);
-        keeper = new SidecarKeeper(TestSidecars.home(directory), ACCOUNT, WAITING, new Troubles());
+        keeper = new SidecarSupervisor(TestSidecars.home(directory), ACCOUNT, WAITING, new Conditions());
     }
 
     /** PgBouncer has to look up carol's password. */
@@ -110,7 +110,7 @@ final class PoolerLoginsIT {
 
     @AfterEach
     void stop() throws IOException {
-        keeper.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
+        keeper.consider(new SidecarFacts(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
         keeper.close();
         releaseLogins();
         oldHost.close();
@@ -189,7 +189,7 @@ final class PoolerLoginsIT {
 
             configure(OLD_PRIMARY);
             // An operator's reload must not remove it either.
-            console.tell(List.of("RELOAD"));
+            console.execute(List.of("RELOAD"));
 
             assertThat(releaseLogins())
                     .hasSize(2)
@@ -208,7 +208,7 @@ final class PoolerLoginsIT {
         restartAgent();
         var note = directory.resolve(Pgbouncer.OF_LEADER).resolve("process");
         Files.writeString(note, Files.readString(note).replaceFirst("\\w+$", "reloading"));
-        console.tell(List.of("SET query_timeout = '0.5'"));
+        console.execute(List.of("SET query_timeout = '0.5'"));
         assertThat(show("CONFIG")).isNotEqualTo(settings);
 
         configure(OLD_PRIMARY, SHOP);
@@ -218,11 +218,11 @@ final class PoolerLoginsIT {
 
     private void restartAgent() {
         keeper.close();
-        keeper = new SidecarKeeper(TestSidecars.home(directory), ACCOUNT, WAITING, new Troubles());
+        keeper = new SidecarSupervisor(TestSidecars.home(directory), ACCOUNT, WAITING, new Conditions());
     }
 
     private void configure(Member primary, String... databases) {
-        keeper.consider(new Situation(
+        keeper.consider(new SidecarFacts(
                 config(databases), Optional.of(primary.instance()), false, Optional.empty(), false, Optional.empty()));
         keeper.settle(LIMIT);
     }
@@ -304,7 +304,7 @@ final class PoolerLoginsIT {
                 Optional.empty(),
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                ClusterSettings.defaults().withPeriphery(Periphery.NONE.withPooler(Optional.of(pooler))),
+                ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withPooler(Optional.of(pooler))),
                 List.of(SELF, OLD_PRIMARY, NEW_PRIMARY),
                 new Secret("s"),
                 new Secret("s"),

@@ -9,7 +9,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.MetricsSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import java.time.Duration;
@@ -22,17 +22,17 @@ import org.junit.jupiter.api.Test;
 class PostgresExporterTest {
 
     private static final ClusterSettings WITH_PG_EXPORTER = ClusterSettings.defaults()
-            .withPeriphery(Periphery.NONE
+            .withPeriphery(SidecarSettings.NONE
                     .withMetrics(new MetricsSpec(Optional.of(9630), Optional.of(9631), Optional.empty()))
                     .withPooler(Optional.of(new PoolerSpec(6432, PoolMode.TRANSACTION, List.of(), List.of()))))
             .withNamed(new TreeMap<>(Map.of("pg_exporter_program", "/opt/pg_exporter")));
 
-    private static Optional<Sidecar> exporter(Periphery periphery) {
+    private static Optional<Sidecar> exporter(SidecarSettings periphery) {
         return PostgresExporter.of(
-                situation(ClusterSettings.defaults().withPeriphery(periphery), "pg-test-1"), List.of());
+                facts(ClusterSettings.defaults().withPeriphery(periphery), "pg-test-1"), List.of());
     }
 
-    private static Situation situation(ClusterSettings settings, String leader) {
+    private static SidecarFacts facts(ClusterSettings settings, String leader) {
         var config = new AgentConfig(
                 InstanceId.parse("pg-test-1"),
                 new NodeAddress("fd00::11"),
@@ -45,13 +45,13 @@ class PostgresExporterTest {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>(Map.of(MetricsSpec.ROLE.name(), new Secret("open sesame"))));
-        return new Situation(
+        return new SidecarFacts(
                 config, Optional.of(InstanceId.parse(leader)), false, Optional.empty(), false, Optional.empty());
     }
 
     @Test
     void showsItsPasswordToNobody() {
-        var exporter = exporter(Periphery.NONE.withMetrics(
+        var exporter = exporter(SidecarSettings.NONE.withMetrics(
                         new MetricsSpec(Optional.of(9630), Optional.empty(), Optional.empty())))
                 .orElseThrow();
 
@@ -75,15 +75,15 @@ class PostgresExporterTest {
 
     @Test
     void isLeftOutWhereItIsNotWanted() {
-        assertThat(exporter(Periphery.NONE)).isEmpty();
-        assertThat(exporter(Periphery.NONE.withMetrics(
+        assertThat(exporter(SidecarSettings.NONE)).isEmpty();
+        assertThat(exporter(SidecarSettings.NONE.withMetrics(
                         new MetricsSpec(Optional.empty(), Optional.of(9631), Optional.empty()))))
                 .isEmpty();
     }
 
     @Test
     void pgExporterReadsItsPasswordFromAFile() {
-        var exporter = PostgresExporter.of(situation(WITH_PG_EXPORTER, "pg-test-1"), List.of())
+        var exporter = PostgresExporter.of(facts(WITH_PG_EXPORTER, "pg-test-1"), List.of())
                 .orElseThrow();
 
         assertThat(exporter.command())
@@ -99,9 +99,9 @@ class PostgresExporterTest {
     void pgExporterReadsThePoolerThatServesThisInstancesClients() {
         var own = WITH_PG_EXPORTER.withNamed(new TreeMap<>(
                 Map.of("pg_exporter_program", "/opt/pg_exporter", "pgbouncer_exporter_collectors", "/etc/pooler.yml")));
-        var onPrimary = PostgresExporter.ofPooler(situation(WITH_PG_EXPORTER, "pg-test-1"))
+        var onPrimary = PostgresExporter.ofPooler(facts(WITH_PG_EXPORTER, "pg-test-1"))
                 .orElseThrow();
-        var onStandby = PostgresExporter.ofPooler(situation(own, "pg-test-2")).orElseThrow();
+        var onStandby = PostgresExporter.ofPooler(facts(own, "pg-test-2")).orElseThrow();
 
         assertThat(onPrimary.files().get("url")).contains("pg-test-1%2Fpgbouncer-leader&port=6433");
         assertThat(onPrimary.command()).endsWith("--config=/etc/pg_exporter.yml");

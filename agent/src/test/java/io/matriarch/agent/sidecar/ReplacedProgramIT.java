@@ -29,8 +29,8 @@ final class ReplacedProgramIT {
         var program = Files.copy(Path.of("/bin/sleep"), directory.resolve("sleep"));
         var home = directory.resolve("sidecar");
         var reported = new AtomicReference<List<String>>(List.of());
-        var troubles = new Troubles();
-        troubles.listen(Sentences.to(reported::set));
+        var conditions = new Conditions();
+        conditions.listen(Sentences.to(reported::set));
         var ticker = Ticker.system();
         var probe = new FormerPrimaryProbe(ticker);
         var worker = new SidecarWorker(
@@ -40,7 +40,7 @@ final class ReplacedProgramIT {
                 new SidecarPorts("sidecar", directory, new RecentSockets(ticker)),
                 new Routing(directory, ticker, probe),
                 ticker,
-                troubles,
+                conditions,
                 () -> {});
         var thread = Thread.startVirtualThread(worker);
         try {

@@ -18,14 +18,14 @@ import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.Secret;
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.ServiceSpec;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
@@ -119,12 +119,12 @@ final class ReplicaLagIT {
             var config = config(member);
             agents.add(RestServer.start(new InetSocketAddress(InetAddress.ofLiteral(member.address().value()), config.settings().restPort()), NoHttps.configured(), () -> Optional.of(snapshot(config)), etcd, Ticker.system()));
         }
-        var situation =
-                new Situation(config(MEMBERS.getFirst()), PRIMARY, false, Optional.empty(), false, Optional.empty());
-        var sidecar = TestSidecars.haproxy(situation).orElseThrow();
+        var facts =
+                new SidecarFacts(config(MEMBERS.getFirst()), PRIMARY, false, Optional.empty(), false, Optional.empty());
+        var sidecar = TestSidecars.haproxy(facts).orElseThrow();
         assertThat(haproxy.prepare(sidecar)).isEmpty();
         haproxy.start(sidecar);
-        routing.consider(situation);
+        routing.consider(facts);
     }
 
     private void assertReadsGoTo(Integer... seqs) {
@@ -142,7 +142,7 @@ final class ReplicaLagIT {
 
     private static PostgresReport standby(int secondsBehind, boolean streams) {
         return server(ServerRole.STANDBY, streams)
-                .withSupplies(new Supplies(
+                .withSupplies(new ResourceHeadroom(
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
@@ -204,7 +204,7 @@ final class ReplicaLagIT {
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
                 ClusterSettings.defaults()
-                        .withPeriphery(new Periphery(services, Optional.of(new BalancerSpec(16_570))))
+                        .withPeriphery(new SidecarSettings(services, Optional.of(new BalancerSpec(16_570))))
                         .withNamed(new TreeMap<>(Map.of("pg_replica_max_lag", "30s"))),
                 MEMBERS,
                 new Secret("s"),

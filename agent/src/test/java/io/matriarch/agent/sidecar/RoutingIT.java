@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.sidecar.RoutingRules.Server;
-import io.matriarch.agent.sidecar.internal.failover.Succession;
+import io.matriarch.agent.sidecar.internal.failover.PrimaryChange;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.agent.Member;
@@ -16,7 +16,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
@@ -85,12 +85,12 @@ class RoutingIT {
             listen(member, POOLER + 1);
         }
         listen(2, SERVER);
-        var sidecar = TestSidecars.haproxy(situation(1)).orElseThrow();
+        var sidecar = TestSidecars.haproxy(facts(1)).orElseThrow();
         assertThat(haproxy.prepare(sidecar)).isEmpty();
         haproxy.start(sidecar);
         await(1, Server::passes);
         await(2, server -> !server.status().startsWith("UP"));
-        consider(situation(1));
+        consider(facts(1));
     }
 
     @AfterEach
@@ -107,7 +107,7 @@ class RoutingIT {
     void aSilentAgentEndsNoSessionUntilItsServerIsFailedOver() throws Exception {
         var before = connect();
         assertThat(answers(before)).containsOnly(1);
-        assertThat(haproxy.reload(TestSidecars.haproxy(situation(1)).orElseThrow())).isEmpty();
+        assertThat(haproxy.reload(TestSidecars.haproxy(facts(1)).orElseThrow())).isEmpty();
         var rest = agents.getFirst().getAddress();
         agents.getFirst().stop(0);
         try (var fullListenQueue = new LosableHost(rest, agents.getLast().getAddress())) {
@@ -119,7 +119,7 @@ class RoutingIT {
             assertThat(answers(meanwhile)).containsOnly(1);
             assertThat(probe.canFinishTransactions(address(1, POOLER + 1))).isFalse();
 
-            consider(situation(2));
+            consider(facts(2));
 
             assertThat(answers(before)).containsOnly(CLOSED);
             assertThat(answers(meanwhile)).containsOnly(CLOSED);
@@ -131,14 +131,14 @@ class RoutingIT {
     void sessionsToALostHostEndBeforeItsChecksFail() throws Exception {
         var sessions = connect();
         assertThat(answers(sessions)).containsOnly(1);
-        var known = situation(1);
+        var known = facts(1);
         routing.lose(known.leader().orElseThrow());
         routing.round();
         assertThat(answers(sessions)).as("while it is still the primary").containsOnly(1);
 
-        var change = new Succession(new Epoch(2), Optional.empty(), false, false);
+        var change = new PrimaryChange(new Epoch(2), Optional.empty(), false, false);
         routing.lose(known.leader().orElseThrow());
-        consider(new Situation(
+        consider(new SidecarFacts(
                 known.config(), known.leader(), true, Optional.empty(), false, Optional.empty(), Optional.of(change)));
 
         assertThat(answers(sessions)).containsOnly(CLOSED);
@@ -166,7 +166,7 @@ class RoutingIT {
     void aSessionFromBeforeAReloadEndsWhenItsServerStaysUnreachable() throws Exception {
         var sessions = connect();
         assertThat(answers(sessions)).containsOnly(1);
-        assertThat(haproxy.reload(TestSidecars.haproxy(situation(1)).orElseThrow())).isEmpty();
+        assertThat(haproxy.reload(TestSidecars.haproxy(facts(1)).orElseThrow())).isEmpty();
         agents.getFirst().stop(0);
         firstServer.lose();
         await(1, server -> server.fails() && server.mayBeUnreachable());
@@ -183,7 +183,7 @@ class RoutingIT {
         statuses.set(0, 404);
         statuses.set(1, 200);
         namedPrimary = "pg-route-2";
-        consider(situation(2));
+        consider(facts(2));
         assertThat(answers(sessions)).containsExactly(1, 1, CLOSED);
         pass(9);
 
@@ -205,7 +205,7 @@ class RoutingIT {
         assertThat(answers(sessions)).containsOnly(1);
         statuses.set(0, 404);
         statuses.set(1, 200);
-        consider(situation(2));
+        consider(facts(2));
         pass(9);
 
         agents.getFirst().stop(0);
@@ -221,7 +221,7 @@ class RoutingIT {
         assertThat(answers(sessions)).containsOnly(1);
         statuses.set(0, 503);
         statuses.set(1, 200);
-        consider(situation(2));
+        consider(facts(2));
         await(1, Server::fails);
         routing.round();
 
@@ -235,13 +235,13 @@ class RoutingIT {
         agents.getFirst().stop(0);
         await(1, Server::hasSilentAgent);
         routing = new Routing(directory.resolve("haproxy"), nanos::get, probe);
-        consider(new Situation(
-                situation(1).config(), Optional.empty(), true, Optional.empty(), false, Optional.empty()));
-        consider(situation(1));
+        consider(new SidecarFacts(
+                facts(1).config(), Optional.empty(), true, Optional.empty(), false, Optional.empty()));
+        consider(facts(1));
         assertThat(answers(sessions)).containsOnly(1);
 
         routing = new Routing(directory.resolve("haproxy"), nanos::get, probe);
-        consider(situation(2));
+        consider(facts(2));
 
         assertThat(answers(sessions)).containsOnly(CLOSED);
     }
@@ -266,20 +266,20 @@ class RoutingIT {
         await(1, Server::fails);
         assertThat(answers(connect())).containsOnly(1);
 
-        var usual = situation(1);
+        var usual = facts(1);
         var settings = usual.config().settings();
         var standby =
-                settings.withInterior(settings.inside().from(new UpstreamSpec(new NodeAddress("127.7.8.9"), 5432)));
+                settings.withInterior(settings.databaseSettings().from(new UpstreamSpec(new NodeAddress("127.7.8.9"), 5432)));
         for (var doubt : List.of(
-                new Situation(usual.config(), usual.leader(), true, Optional.empty(), false, Optional.empty()),
-                new Situation(
+                new SidecarFacts(usual.config(), usual.leader(), true, Optional.empty(), false, Optional.empty()),
+                new SidecarFacts(
                         usual.config().withHandsOff(),
                         usual.leader(),
                         false,
                         Optional.empty(),
                         false,
                         Optional.empty()),
-                situation(1, standby))) {
+                facts(1, standby))) {
             consider(doubt);
             assertThat(answers(connect())).containsOnly(CLOSED);
         }
@@ -296,8 +296,8 @@ class RoutingIT {
         return agent;
     }
 
-    private void consider(Situation situation) throws IOException {
-        routing.consider(situation);
+    private void consider(SidecarFacts facts) throws IOException {
+        routing.consider(facts);
         routing.round();
     }
 
@@ -315,7 +315,7 @@ class RoutingIT {
         Eventually.within(TIMEOUT, () -> {
             try {
                 var statistics = HaproxySocket.ask(directory.resolve("haproxy/admin.sock"), "show stat");
-                return RoutingRules.parse(situation(1), statistics).stream()
+                return RoutingRules.parse(facts(1), statistics).stream()
                                 .filter(server -> server.member().seq() == member)
                                 .filter(state)
                                 .count()
@@ -394,20 +394,20 @@ class RoutingIT {
                 Optional.of("inter 200ms rise 1 fall 2 on-marked-down shutdown-sessions"));
     }
 
-    private Situation situation(int primary) {
+    private SidecarFacts facts(int primary) {
         var services = List.of(
                 service(POOLED, POOLER, "/primary"),
                 service(READ_ONLY, POOLER, "/read-only"),
                 service(DIRECT, SERVER, "/primary"));
         var pooler = new PoolerSpec(POOLER, PoolMode.TRANSACTION, List.of(), List.of());
-        return situation(
+        return facts(
                 primary,
                 ClusterSettings.defaults()
-                        .withPeriphery(new Periphery(services, Optional.of(new BalancerSpec(16_550)))
+                        .withPeriphery(new SidecarSettings(services, Optional.of(new BalancerSpec(16_550)))
                                 .withPooler(Optional.of(pooler))));
     }
 
-    private Situation situation(int primary, ClusterSettings settings) {
+    private SidecarFacts facts(int primary, ClusterSettings settings) {
         var members = IntStream.of(1, 2)
                 .mapToObj(seq -> new Member(InstanceId.parse("pg-route-" + seq), new NodeAddress("127.7.8." + seq)))
                 .toList();
@@ -423,7 +423,7 @@ class RoutingIT {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new Situation(
+        return new SidecarFacts(
                 config,
                 Optional.of(members.get(primary - 1).instance()),
                 false,

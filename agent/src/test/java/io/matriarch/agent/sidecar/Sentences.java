@@ -4,13 +4,13 @@ import io.matriarch.protocol.internal.condition.Condition;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** For tests that compare what {@link Troubles} says as text. */
+/** For tests that compare what {@link Conditions} says as text. */
 public final class Sentences {
 
     private Sentences() {}
 
     public static Consumer<List<Condition>> to(Consumer<List<String>> listener) {
         return conditions ->
-                listener.accept(conditions.stream().map(Condition::trouble).toList());
+                listener.accept(conditions.stream().map(Condition::legacyText).toList());
     }
 }

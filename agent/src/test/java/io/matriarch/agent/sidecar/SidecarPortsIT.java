@@ -13,7 +13,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.runtime.Pause;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
@@ -43,7 +43,7 @@ class SidecarPortsIT {
 
     private final Path directory;
     private final Waiting waiting = new Waiting(Ticker.system(), Pause.real());
-    private final AtomicReference<List<String>> troubles = new AtomicReference<>(List.of());
+    private final AtomicReference<List<String>> conditions = new AtomicReference<>(List.of());
 
     SidecarPortsIT(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -56,21 +56,21 @@ class SidecarPortsIT {
     void waitsForATakenPortAndReportsAProcessThatJoinsLater() throws Exception {
         var foreign = new SidecarProcess(
                 "haproxy", directory.resolve("foreign"), ACCOUNT, waiting, new FormerPrimaryProbe(Ticker.system()));
-        var haproxy = TestSidecars.haproxy(situation(PORT, false)).orElseThrow();
-        var all = new Troubles();
-        all.listen(Sentences.to(troubles::set));
-        try (var keeper = new SidecarKeeper(TestSidecars.home(directory.resolve("own")), ACCOUNT, waiting, all)) {
+        var haproxy = TestSidecars.haproxy(facts(PORT, false)).orElseThrow();
+        var all = new Conditions();
+        all.listen(Sentences.to(conditions::set));
+        try (var keeper = new SidecarSupervisor(TestSidecars.home(directory.resolve("own")), ACCOUNT, waiting, all)) {
             try {
                 assertThat(foreign.prepare(haproxy)).isEmpty();
                 foreign.start(haproxy);
                 awaitAnswer(foreign, PORT);
-                keeper.consider(situation(PORT, false));
+                keeper.consider(facts(PORT, false));
                 awaitTrouble("haproxy is not started");
                 assertThat(Processes.in(directory.resolve("own/haproxy"))).isEmpty();
 
-                keeper.consider(situation(PORT + 1, false));
+                keeper.consider(facts(PORT + 1, false));
                 awaitAnswer(foreign, PORT + 1);
-                keeper.consider(situation(PORT, false));
+                keeper.consider(facts(PORT, false));
                 awaitTrouble("haproxy keeps its previous configuration");
 
                 foreign.stop();
@@ -78,10 +78,10 @@ class SidecarPortsIT {
                 foreign.start(haproxy);
                 awaitTrouble("haproxy shares a port");
                 foreign.stop();
-                Eventually.asserting(HUNG, () -> assertThat(troubles.get()).isEmpty());
+                Eventually.asserting(HUNG, () -> assertThat(conditions.get()).isEmpty());
             } finally {
                 foreign.stop();
-                keeper.consider(situation(PORT, true));
+                keeper.consider(facts(PORT, true));
             }
         }
     }
@@ -95,13 +95,13 @@ class SidecarPortsIT {
     private void awaitTrouble(String what) {
         Eventually.asserting(
                 HUNG,
-                () -> assertThat(troubles.get())
+                () -> assertThat(conditions.get())
                         .singleElement()
                         .asString()
                         .contains(what, "listens on " + ADDRESS + ":" + PORT));
     }
 
-    private Situation situation(int port, boolean retired) {
+    private SidecarFacts facts(int port, boolean retired) {
         var self = new Member(InstanceId.parse("pg-ports-1"), new NodeAddress(ADDRESS));
         var config = new AgentConfig(
                 self.instance(),
@@ -110,11 +110,11 @@ class SidecarPortsIT {
                 Optional.empty(),
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                ClusterSettings.defaults().withPeriphery(new Periphery(List.of(), Optional.of(new BalancerSpec(port)))),
+                ClusterSettings.defaults().withPeriphery(new SidecarSettings(List.of(), Optional.of(new BalancerSpec(port)))),
                 List.of(self),
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), retired, Optional.empty());
+        return new SidecarFacts(config, Optional.of(self.instance()), false, Optional.empty(), retired, Optional.empty());
     }
 }

@@ -4,11 +4,11 @@ import static io.matriarch.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.NoHttps;
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.rest.RestServer;
-import io.matriarch.agent.sidecar.internal.failover.Succession;
+import io.matriarch.agent.sidecar.internal.failover.PrimaryChange;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.LeaseTimings;
@@ -17,7 +17,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.PoolMode;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
@@ -54,19 +54,19 @@ final class SuccessorPoolerIT {
     private static final RoleName APP = new RoleName("app");
     private static final Waiting WAITING = new Waiting(Ticker.system(), Pause.real());
 
-    private final Herd herd = Herd.streaming(2);
+    private final LocalServers herd = LocalServers.streaming(2);
     private final Host old = new Host(herd.member(1));
     private final Host successor = new Host(herd.member(2));
     private final List<CompletableFuture<String>> writes = new ArrayList<>();
 
     private static final class Host {
-        private final Herd.Animal member;
-        private final SidecarKeeper keeper;
+        private final LocalServers.Animal member;
+        private final SidecarSupervisor keeper;
         private final RestServer rest;
 
-        Host(Herd.Animal member) {
+        Host(LocalServers.Animal member) {
             this.member = member;
-            keeper = new SidecarKeeper(TestSidecars.home(member.home().directory()), Herd.account(), WAITING, new Troubles());
+            keeper = new SidecarSupervisor(TestSidecars.home(member.home().directory()), LocalServers.account(), WAITING, new Conditions());
             try {
                 rest = RestServer.start(new InetSocketAddress(InetAddress.ofLiteral(address()), member.settings().cluster().restPort()), NoHttps.configured(), Optional::empty, new FakeInquiry(), Ticker.system())
                         .confirming(keeper::takesClientsIn);
@@ -88,13 +88,13 @@ final class SuccessorPoolerIT {
         }
 
         void learnsOfPrimary(Host primary) {
-            keeper.consider(new Situation(
+            keeper.consider(new SidecarFacts(
                     config(), Optional.of(primary.id()), false, Optional.empty(), false, Optional.empty()));
         }
 
         void learnsOfSuccessor(int epoch, Host next, boolean serverMayWrite) {
-            var change = new Succession(new Epoch(epoch), Optional.of(next.id()), true, serverMayWrite);
-            keeper.consider(new Situation(
+            var change = new PrimaryChange(new Epoch(epoch), Optional.of(next.id()), true, serverMayWrite);
+            keeper.consider(new SidecarFacts(
                     config(), Optional.empty(), true, Optional.empty(), false, Optional.empty(), Optional.of(change)));
             keeper.settle(LIMIT);
         }
@@ -138,7 +138,7 @@ final class SuccessorPoolerIT {
                     Optional.empty(),
                     List.of(),
                     new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                    settings.cluster().withPeriphery(Periphery.NONE.withPooler(Optional.of(pooler))),
+                    settings.cluster().withPeriphery(SidecarSettings.NONE.withPooler(Optional.of(pooler))),
                     settings.members(),
                     new Secret("s"),
                     new Secret("s"),
@@ -159,8 +159,8 @@ final class SuccessorPoolerIT {
 
         void close() {
             keeper.close();
-            var last = new SidecarKeeper(TestSidecars.home(member.home().directory()), Herd.account(), WAITING, new Troubles());
-            last.consider(new Situation(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
+            var last = new SidecarSupervisor(TestSidecars.home(member.home().directory()), LocalServers.account(), WAITING, new Conditions());
+            last.consider(new SidecarFacts(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
             last.close();
             rest.close();
         }
@@ -224,8 +224,8 @@ final class SuccessorPoolerIT {
         old.learnsOfSuccessor(3, old, false);
         asserting(LIMIT, () -> assertThat(successor.leadsTo(old)).isTrue());
         assertThat(old.leadsTo(successor)).isFalse();
-        Herd.assertDone(old.member.server().startPrimary());
-        Herd.awaitState(old.member, ServerState.RUNNING);
+        LocalServers.assertDone(old.member.server().startPrimary());
+        LocalServers.awaitState(old.member, ServerState.RUNNING);
         old.learnsOfPrimary(old);
 
         assertBothWritesAreOn(old);
@@ -239,8 +239,8 @@ final class SuccessorPoolerIT {
 
         successor.lose();
         old.learnsOfSuccessor(3, old, false);
-        Herd.assertDone(old.member.server().startPrimary());
-        Herd.awaitState(old.member, ServerState.RUNNING);
+        LocalServers.assertDone(old.member.server().startPrimary());
+        LocalServers.awaitState(old.member, ServerState.RUNNING);
         old.learnsOfPrimary(old);
 
         assertAllAreAnsweredAndWritesGoTo(old);
@@ -253,7 +253,7 @@ final class SuccessorPoolerIT {
         successor.awaitWaitingClients();
 
         old.lose();
-        Herd.assertDone(old.member.server().kill());
+        LocalServers.assertDone(old.member.server().kill());
         promoteSuccessor();
 
         assertThat(held.join()).isEqualTo("committed");
@@ -288,7 +288,7 @@ final class SuccessorPoolerIT {
     void theyStayWhereTheyAreUntilTheSuccessorHoldsThem() {
         stopOldPrimary();
         assertThat(successor.keeper.takesClientsIn(new Epoch(2))).contains(false);
-        Herd.assertDone(successor.member.server().promote(LIMIT));
+        LocalServers.assertDone(successor.member.server().promote(LIMIT));
         assertThat(old.leadsTo(successor)).isFalse();
 
         successor.learnsOfSuccessor(2, successor, true);
@@ -329,12 +329,12 @@ final class SuccessorPoolerIT {
     }
 
     private void stopOldPrimary() {
-        Herd.assertDone(old.member.server().stop(LIMIT));
+        LocalServers.assertDone(old.member.server().stop(LIMIT));
         old.learnsOfSuccessor(2, successor, false);
     }
 
     private void promoteSuccessor() {
-        Herd.assertDone(successor.member.server().promote(LIMIT));
+        LocalServers.assertDone(successor.member.server().promote(LIMIT));
         successor.learnsOfPrimary(successor);
     }
 

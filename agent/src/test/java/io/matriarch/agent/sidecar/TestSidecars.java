@@ -29,17 +29,17 @@ public final class TestSidecars {
                 List.of());
     }
 
-    static Optional<Sidecar> haproxy(Situation situation) {
-        return haproxy(situation, true);
+    static Optional<Sidecar> haproxy(SidecarFacts facts) {
+        return haproxy(facts, true);
     }
 
-    static Optional<Sidecar> haproxy(Situation situation, boolean quietFilter) {
-        return Haproxy.of(situation, quietFilter, UNKNOWN_ACCESS.admitted(situation.config()));
+    static Optional<Sidecar> haproxy(SidecarFacts facts, boolean quietFilter) {
+        return Haproxy.of(facts, quietFilter, UNKNOWN_ACCESS.admitted(facts.config()));
     }
 
     /** With files that every supported version reads. */
-    static List<Sidecar> poolers(Situation situation) {
-        return Pgbouncer.of(situation, Optional.empty(), UNKNOWN_ACCESS).stream()
+    static List<Sidecar> poolers(SidecarFacts facts) {
+        return Pgbouncer.of(facts, Optional.empty(), UNKNOWN_ACCESS).stream()
                 .map(newest -> newest.withFiles(PoolerReload.forVersion(OLDEST, newest.files())))
                 .toList();
     }

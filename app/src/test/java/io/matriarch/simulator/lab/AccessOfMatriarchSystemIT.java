@@ -70,7 +70,7 @@ final class AccessOfMatriarchSystemIT {
             alter database shop set debug_print_parse = on;
             alter database shop set search_path = trap, public, pg_catalog""";
 
-    private final AdoptionLab lab = new AdoptionLab(new Net("mxam", "10.97.90"), AdoptionLab.BIN);
+    private final AdoptionLab lab = new AdoptionLab(new LabNetwork("mxam", "10.97.90"), AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
 
     @AfterEach

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.Programs;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class AccessSystemIT {
     /** @param login more of the client's connection string */
     private record Row(String role, String login, Gets direct, Gets pooled) {}
 
-    private final AdoptionLab lab = new AdoptionLab(new Net("mxac", "10.97.89"), AdoptionLab.BIN);
+    private final AdoptionLab lab = new AdoptionLab(new LabNetwork("mxac", "10.97.89"), AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
     private final LdapDirectory directory = new LdapDirectory(lab, 1);
 
@@ -116,7 +116,7 @@ final class AccessSystemIT {
                 revoke connect on database shop from public;
                 do $$ declare r name; begin for r in select rolname from pg_roles where rolcanlogin and rolname <> 'revoked' loop
                 execute format('grant connect on database shop to %I', r); end loop; end $$""");
-        Time.real().rest(Duration.ofSeconds(20));
+        RealTime.real().sleep(Duration.ofSeconds(20));
         assertThat(mistakes(after)).isEmpty();
 
         site.run("switchover", site.name());

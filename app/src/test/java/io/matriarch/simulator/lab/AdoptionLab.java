@@ -4,17 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.matriarch.http.wire.ClusterBody;
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Api;
-import io.matriarch.installation.Child;
-import io.matriarch.installation.Children;
-import io.matriarch.installation.Etcd;
-import io.matriarch.installation.Host;
+import io.matriarch.installation.OrchestratorApi;
+import io.matriarch.installation.ChildProcess;
+import io.matriarch.installation.ChildProcesses;
+import io.matriarch.installation.LocalEtcd;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.installation.Programs;
 import io.matriarch.installation.Sshd;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,27 +46,27 @@ final class AdoptionLab implements AutoCloseable {
     /** What a command has printed and exited with. */
     record Run(int exitCode, String output) {}
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
     private final Account account = Account.unprivileged();
-    private final Net net;
+    private final LabNetwork net;
     private final int number;
     private final String control;
     private final String controlAddress;
     private final String patroniBin;
     private final Namespaces namespaces;
-    private final Workplace files;
-    private final Children children;
+    private final WorkDirectory files;
+    private final ChildProcesses children;
     private final Sshd sshd;
-    private final Api api;
+    private final OrchestratorApi api;
     private final OrchestratorServer orchestrator;
     private String sshdSettings = "";
 
     AdoptionLab() {
-        this(new Net("mxad", "10.97.37"), BIN);
+        this(new LabNetwork("mxad", "10.97.37"), BIN);
     }
 
     /** @param patroniBin the PostgreSQL binaries that Patroni runs */
-    AdoptionLab(Net net, String patroniBin) {
+    AdoptionLab(LabNetwork net, String patroniBin) {
         this(net, patroniBin, Namespaces.claim(net), 1);
     }
 
@@ -75,17 +75,17 @@ final class AdoptionLab implements AutoCloseable {
         return new AdoptionLab(net, patroniBin, namespaces, 2);
     }
 
-    private AdoptionLab(Net net, String patroniBin, Namespaces namespaces, int number) {
+    private AdoptionLab(LabNetwork net, String patroniBin, Namespaces namespaces, int number) {
         this.net = net;
         this.patroniBin = patroniBin;
         this.namespaces = namespaces;
         this.number = number;
         control = net.orchestrator() + (number == 1 ? "" : number);
         controlAddress = number == 1 ? net.addressOfOrchestrator() : net.range() + ".9";
-        files = Workplace.create(number == 1 ? "matriarch-adopt" : "matriarch-other", account);
-        children = new Children(files);
+        files = WorkDirectory.create(number == 1 ? "matriarch-adopt" : "matriarch-other", account);
+        children = new ChildProcesses(files);
         sshd = new Sshd(children, Programs.find(), account, files, LabFiles.SSH, time);
-        api = new Api(URI.create("http://%s:%d".formatted(controlAddress, LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
+        api = new OrchestratorApi(URI.create("http://%s:%d".formatted(controlAddress, LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
         orchestrator = new OrchestratorServer(control, children, files, api, time);
     }
 
@@ -123,10 +123,10 @@ final class AdoptionLab implements AutoCloseable {
 
     /** Without the HAProxy. */
     void build(String configuration, List<Integer> hosts) throws InterruptedException {
-        var etcd = new Etcd.Member(
+        var etcd = new LocalEtcd.Member(
                 net.etcd(number), net.addressOfEtcd(number), 2379, 2380, Namespaces.inside(net.etcd(number)));
         namespaces.add(etcd.name(), etcd.address());
-        new Etcd(children, Programs.find(), account, files, List.of(etcd), time).start();
+        new LocalEtcd(children, Programs.find(), account, files, List.of(etcd), time).start();
         hosts.forEach(this::addHost);
         sshd.prepare(hosts.stream().map(this::host).toList());
         for (var host : hosts) {
@@ -163,8 +163,8 @@ final class AdoptionLab implements AutoCloseable {
         start("haproxy", List.of("/usr/sbin/haproxy", "-db", "-f", file.toString()));
     }
 
-    private Host host(int number) {
-        return new Host(LabFiles.CLUSTER.instance(number), address(number), Namespaces.inside(net.node(number)));
+    private LocalHost host(int number) {
+        return new LocalHost(LabFiles.CLUSTER.instance(number), address(number), Namespaces.inside(net.node(number)));
     }
 
     /** A network namespace, without sshd. */
@@ -184,7 +184,7 @@ final class AdoptionLab implements AutoCloseable {
     }
 
     ClusterBody cluster(String name) {
-        try (var own = new Api(api.base(), new ClusterName(name), TOKEN)) {
+        try (var own = new OrchestratorApi(api.base(), new ClusterName(name), TOKEN)) {
             return own.cluster();
         }
     }
@@ -205,7 +205,7 @@ final class AdoptionLab implements AutoCloseable {
         return net.addressOfEtcd(number) + ":2379";
     }
 
-    Workplace files() {
+    WorkDirectory files() {
         return files;
     }
 
@@ -263,7 +263,7 @@ final class AdoptionLab implements AutoCloseable {
         }
     }
 
-    Child start(String name, List<String> command) {
+    ChildProcess start(String name, List<String> command) {
         return children.start(name, files.root(), command);
     }
 
@@ -309,7 +309,7 @@ final class AdoptionLab implements AutoCloseable {
             if (time.ticker().nanos() - until > 0) {
                 throw new AssertionError("timed out waiting for " + what);
             }
-            time.rest(Duration.ofMillis(200));
+            time.sleep(Duration.ofMillis(200));
         }
     }
 
@@ -329,7 +329,7 @@ final class AdoptionLab implements AutoCloseable {
 
     @Override
     public void close() {
-        children.noMore().forEach(child -> child.end(Duration.ZERO));
+        children.stopStarting().forEach(child -> child.end(Duration.ZERO));
         api.close();
         if (number == 1) {
             namespaces.close();

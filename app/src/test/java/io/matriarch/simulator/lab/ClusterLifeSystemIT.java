@@ -4,13 +4,13 @@ import static io.matriarch.simulator.lab.AdoptionLab.HOSTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.http.wire.RowBody;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.simulator.UpgradeBinaries;
 import io.matriarch.simulator.rounds.internal.Database;
 import io.matriarch.simulator.rounds.internal.Discard;
 import io.matriarch.simulator.rounds.internal.Inspection;
 import io.matriarch.simulator.rounds.internal.Ledger;
-import io.matriarch.simulator.rounds.internal.Violation;
+import io.matriarch.simulator.rounds.internal.RoundViolation;
 import io.matriarch.simulator.rounds.internal.Writers;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +32,7 @@ final class ClusterLifeSystemIT {
     private static final String MAJOR = "select current_setting('server_version_num')::int / 10000";
     private static final String ORDERS = "select count(*), sum(id) from orders";
 
-    private final Time time = Time.real();
+    private final RealTime time = RealTime.real();
     private final Ledger ledger = new Ledger();
     private AdoptionLab lab;
     private ForeignCluster cluster;
@@ -48,7 +48,7 @@ final class ClusterLifeSystemIT {
     void keepsEveryAcknowledgedRowFromItsAdoptionToAConfirmedUpgrade() throws Exception {
         try (var binaries = new UpgradeBinaries(List.of(14));
                 var hosts = new AdoptionLab(
-                        new Net("mxlife", "10.97.48"), binaries.bin(14).toString())) {
+                        new LabNetwork("mxlife", "10.97.48"), binaries.bin(14).toString())) {
             lab = hosts;
             cluster = new ForeignCluster(lab, NAME);
             inventory = lab.files().root().resolve(NAME + ".yml");
@@ -230,12 +230,12 @@ final class ClusterLifeSystemIT {
 
         assertThat(Inspection.of(databases(HOSTS), ledger, Discard.NOTHING, time)
                         .violations())
-                .extracting(Violation::check)
+                .extracting(RoundViolation::check)
                 .containsExactly(
-                        Violation.Check.ACKNOWLEDGED_WRITES,
-                        Violation.Check.AMCHECK,
-                        Violation.Check.AMCHECK,
-                        Violation.Check.AMCHECK);
+                        RoundViolation.Check.ACKNOWLEDGED_WRITES,
+                        RoundViolation.Check.AMCHECK,
+                        RoundViolation.Check.AMCHECK,
+                        RoundViolation.Check.AMCHECK);
     }
 
     private void stage(String name, Stage stage) throws InterruptedException {

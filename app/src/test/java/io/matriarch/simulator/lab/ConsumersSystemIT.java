@@ -2,7 +2,7 @@ package io.matriarch.simulator.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Child;
+import io.matriarch.installation.ChildProcess;
 import io.matriarch.runtime.Pause;
 import io.matriarch.simulator.UpgradeBinaries;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ConsumersSystemIT {
 
-    private static final Net NET = new Net("mxcon", "10.97.76");
+    private static final LabNetwork NET = new LabNetwork("mxcon", "10.97.76");
     private static final int OUTSIDE = 4;
     private static final int FAILOVERS = 10;
     private static final String ROWS = "select string_agg(n::text, ' ') from orders";
@@ -31,7 +31,7 @@ final class ConsumersSystemIT {
     private final AdoptionLab lab = new AdoptionLab(NET, AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
     private final UpgradeBinaries binaries = new UpgradeBinaries(List.of());
-    private final List<Child> engines = new ArrayList<>();
+    private final List<ChildProcess> engines = new ArrayList<>();
     private int starts;
 
     ConsumersSystemIT() throws IOException {}

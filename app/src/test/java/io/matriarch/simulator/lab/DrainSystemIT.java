@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class DrainSystemIT {
 
-    private final AdoptionLab lab = new AdoptionLab(new Net("mxdn", "10.97.71"), AdoptionLab.BIN);
+    private final AdoptionLab lab = new AdoptionLab(new LabNetwork("mxdn", "10.97.71"), AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
 
     @AfterEach

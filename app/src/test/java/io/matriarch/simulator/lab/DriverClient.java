@@ -2,7 +2,7 @@ package io.matriarch.simulator.lab;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.matriarch.installation.Programs;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -176,7 +176,7 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
     }
 
     private static void withHikari(String url, String sql, String name, Path log) {
-        var time = Time.real();
+        var time = RealTime.real();
         try (var pool = new HikariDataSource();
                 var out = new PrintWriter(Files.newBufferedWriter(log), true)) {
             pool.setJdbcUrl(url);
@@ -198,7 +198,7 @@ record DriverClient(AdoptionLab lab, String name, Runnable stop) {
                 out.printf(
                         "%s %d %s%n",
                         error.isEmpty() ? "ok" : "error", (time.ticker().nanos() - start) / 1_000_000, error);
-                time.rest(Duration.ofMillis(100));
+                time.sleep(Duration.ofMillis(100));
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

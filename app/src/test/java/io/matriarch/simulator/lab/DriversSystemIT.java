@@ -22,7 +22,7 @@ final class DriversSystemIT {
 
     private static final String VARS = "pg_rpo: 0, pgbackrest_enabled: false, pg_parameters: { shared_buffers: 32MB }";
 
-    private final Net net = new Net("mxdr", "10.97.72");
+    private final LabNetwork net = new LabNetwork("mxdr", "10.97.72");
     private final AdoptionLab lab = new AdoptionLab(net, AdoptionLab.BIN);
     private final Site east = new Site(lab, "pg-east", 1);
     private final Site west = new Site(lab, "pg-west", 4);

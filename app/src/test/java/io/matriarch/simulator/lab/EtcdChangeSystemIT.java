@@ -23,7 +23,7 @@ final class EtcdChangeSystemIT {
     private static final int OTHER = 5;
     private static final int AFTER_LOSS = 6;
 
-    private final Net net = new Net("mxec", "10.97.47");
+    private final LabNetwork net = new LabNetwork("mxec", "10.97.47");
     private final AdoptionLab lab = new AdoptionLab(net, AdoptionLab.BIN);
     private final String first = net.addressOfEtcd(1);
     private final String replacement = lab.address(REPLACEMENT);

@@ -19,7 +19,7 @@ final class HostMaintenanceSystemIT {
 
     private static final String BOOT = "cat /proc/sys/kernel/random/boot_id";
 
-    private final AdoptionLab drivers = new AdoptionLab(new Net("mxhm", "10.97.74"), AdoptionLab.BIN);
+    private final AdoptionLab drivers = new AdoptionLab(new LabNetwork("mxhm", "10.97.74"), AdoptionLab.BIN);
     private final SystemdFleet fleet;
     private final List<DriverClient> clients = new ArrayList<>();
     private final SoftAssertions results = new SoftAssertions();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class IdentitySystemIT {
 
-    private static final Net NET = new Net("mxidn", "10.97.77");
+    private static final LabNetwork NET = new LabNetwork("mxidn", "10.97.77");
     private static final int SPARE = 4;
 
     private final AdoptionLab lab = new AdoptionLab(NET, AdoptionLab.BIN);

@@ -2,7 +2,7 @@ package io.matriarch.simulator.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.installation.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ final class MonitoringSystemIT {
     private static final String EXPORTERS = "/var/cache/matriarch-exporters";
     private static final String[] MEMBERS = {"pg-shop-1", "pg-shop-2", "pg-shop-3"};
 
-    private final Net net = new Net("mn", "10.81.0");
+    private final LabNetwork net = new LabNetwork("mn", "10.81.0");
     private final AdoptionLab lab = new AdoptionLab(net, AdoptionLab.BIN);
     private final Site shop = new Site(lab, "pg-shop", 1);
     private final Site east = new Site(lab, "pg-east", 4);
@@ -98,7 +98,7 @@ final class MonitoringSystemIT {
                 """.formatted(root, "a".repeat(44)), List.of(1, 2, 3, 4, 5));
         for (var host : List.of(2, 3)) {
             var file = lab.files()
-                    .sshdConfiguration(new Host(
+                    .sshdConfiguration(new LocalHost(
                             LabFiles.CLUSTER.instance(host), lab.address(host), Namespaces.inside(net.node(host))));
             lab.files().write(file, AdoptionLab.read(file) + "SetEnv PATH=%s/bin:/usr/bin:/bin\n".formatted(EXPORTERS));
             lab.crash(host);

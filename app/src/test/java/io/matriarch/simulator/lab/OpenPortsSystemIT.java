@@ -24,7 +24,7 @@ final class OpenPortsSystemIT {
     private static final List<String> REST_PATHS =
             List.of("", "config", "patroni", "cluster", "history", "failsafe", "metrics", "replica");
 
-    private final Net net = new Net("mxop", "10.97.74");
+    private final LabNetwork net = new LabNetwork("mxop", "10.97.74");
     private final AdoptionLab lab = new AdoptionLab(net, AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
 

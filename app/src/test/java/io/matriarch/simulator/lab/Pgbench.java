@@ -1,6 +1,6 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.Child;
+import io.matriarch.installation.ChildProcess;
 import io.matriarch.installation.Programs;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,7 @@ final class Pgbench {
     private final AdoptionLab lab;
     private final String name;
     private final int clients;
-    private final Child process;
+    private final ChildProcess process;
 
     /** @param reconnects whether each transaction has a connection of its own */
     Pgbench(AdoptionLab lab, String name, String host, int port, boolean reconnects) {
@@ -78,7 +78,7 @@ final class Pgbench {
     Result stop() throws InterruptedException {
         var ranToTheEnd = process.isAlive();
         if (ranToTheEnd) {
-            process.family().forEach(own -> Programs.output(List.of("kill", "-ALRM", Long.toString(own.pid()))));
+            process.processTree().forEach(own -> Programs.output(List.of("kill", "-ALRM", Long.toString(own.pid()))));
             lab.await("the end of pgbench", () -> !process.isAlive());
         }
         var ends = lab.files().contents().stream()

@@ -2,7 +2,7 @@ package io.matriarch.simulator.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class ServicePortsSystemIT {
 
     private record Behavior(String name, List<Integer> ports, Client client, String expected) {}
 
-    private final AdoptionLab lab = new AdoptionLab(new Net("mxsp", "10.97.70"), AdoptionLab.BIN);
+    private final AdoptionLab lab = new AdoptionLab(new LabNetwork("mxsp", "10.97.70"), AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
     private final SoftAssertions results = new SoftAssertions();
     private String parameters = "";
@@ -172,7 +172,7 @@ final class ServicePortsSystemIT {
                     .unwrap(PGConnection.class)
                     .getCopyAPI()
                     .copyOut("copy (select repeat('x', 1000) from generate_series(1, 30000)) to stdout");
-            Time.real().rest(STALL);
+            RealTime.real().sleep(STALL);
             var rows = 0;
             while (copy.readFromCopy() != null) {
                 rows++;
@@ -187,7 +187,7 @@ final class ServicePortsSystemIT {
             var line = new byte[] {'x', '\n'};
             copy.writeToCopy(line, 0, line.length);
             copy.flushCopy();
-            Time.real().rest(STALL);
+            RealTime.real().sleep(STALL);
             copy.writeToCopy(line, 0, line.length);
             return copy.endCopy();
         }
@@ -197,7 +197,7 @@ final class ServicePortsSystemIT {
         try (var connection = site.connect(port, parameters)) {
             connection.setAutoCommit(autoCommit);
             value(connection, "select 0");
-            Time.real().rest(STALL);
+            RealTime.real().sleep(STALL);
             return value(connection, "select 1");
         }
     }
@@ -220,9 +220,9 @@ final class ServicePortsSystemIT {
         var locked = "exists (select from pg_locks where locktype = 'advisory' and objid = %d)".formatted(port);
         lab.await("the lock", () -> !site.where(locked).isEmpty());
         // Keepalives begin only once the client has acknowledged the answer, which Linux delays by up to 200 ms.
-        Time.real().rest(Duration.ofSeconds(1));
+        RealTime.real().sleep(Duration.ofSeconds(1));
         lab.cut(host, true);
-        Time.real().rest(STALL);
+        RealTime.real().sleep(STALL);
         return site.where("not " + locked).equals(site.hosts()) ? "released" : "held";
     }
 

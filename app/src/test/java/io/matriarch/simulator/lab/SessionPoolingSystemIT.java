@@ -44,7 +44,7 @@ final class SessionPoolingSystemIT {
               })();
             }""";
 
-    private final AdoptionLab lab = new AdoptionLab(new Net("mxsp", "10.97.73"), AdoptionLab.BIN);
+    private final AdoptionLab lab = new AdoptionLab(new LabNetwork("mxsp", "10.97.73"), AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
 
     @AfterEach

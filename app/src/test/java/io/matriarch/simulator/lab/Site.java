@@ -17,7 +17,7 @@ record Site(AdoptionLab lab, String name, int firstHost) {
     static final String DELAY_EACH_WAY_MS = "10";
 
     /** Moves those namespaces to a second switch, 20 ms of round trip away. */
-    static void moveAway(AdoptionLab lab, Net net, String... namespaces) {
+    static void moveAway(AdoptionLab lab, LabNetwork net, String... namespaces) {
         var script = """
                 ip link add br1 type bridge; ip link set br1 up
                 for side in 0 1; do ip tuntap add wan$side mode tap; ip link set wan$side master br$side up; done
@@ -139,7 +139,7 @@ record Site(AdoptionLab lab, String name, int firstHost) {
     }
 
     /** Drops every packet between its hosts and those of the other site, or ends that. */
-    void cutOff(Net net, Site other, boolean cut) {
+    void cutOff(LabNetwork net, Site other, boolean cut) {
         for (var host : hosts()) {
             Namespaces.filter(net.node(host), cut, List.of("INPUT", "-s", other.addresses(), "-j", "DROP"));
             Namespaces.filter(net.node(host), cut, List.of("OUTPUT", "-d", other.addresses(), "-j", "DROP"));

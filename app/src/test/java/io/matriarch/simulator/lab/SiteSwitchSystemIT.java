@@ -2,7 +2,7 @@ package io.matriarch.simulator.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -29,7 +29,7 @@ final class SiteSwitchSystemIT {
             "waiting for the members",
             "is the writable site");
 
-    private final Net net = new Net("mxss", "10.97.52");
+    private final LabNetwork net = new LabNetwork("mxss", "10.97.52");
     private final AdoptionLab lab = new AdoptionLab(net, AdoptionLab.BIN);
     private final Site east = new Site(lab, "pg-east", 1);
     private final Site west = new Site(lab, "pg-west", 4);
@@ -106,7 +106,7 @@ final class SiteSwitchSystemIT {
             var command = threads.submit(() -> lab.matriarch("site", "switchover", to.name(), "--timeout", "2m"));
             if (!killedAt.isEmpty()) {
                 while (!command.isDone() && lab.log().indexOf(killedAt, logged) < 0) {
-                    Time.real().rest(Duration.ofMillis(5));
+                    RealTime.real().sleep(Duration.ofMillis(5));
                 }
                 lab.orchestrator().kill();
                 assertThat(lab.log().substring(logged)).contains(killedAt);

@@ -15,7 +15,7 @@ final class SubscriberSystemIT {
     private static final int BATCH = 1000;
     private static final String COUNT = "select count(*) from orders";
 
-    private final AdoptionLab lab = new AdoptionLab(new Net("mxsub", "10.97.94"), AdoptionLab.BIN);
+    private final AdoptionLab lab = new AdoptionLab(new LabNetwork("mxsub", "10.97.94"), AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-feed", 1);
 
     @AfterEach

@@ -17,7 +17,7 @@ final class TwoInstallationsSystemIT {
 
     private static final String STREAMS_FROM_OTHER_SITE = "current_setting('primary_conninfo') like '%matriarch-site%'";
 
-    private final Net net = new Net("mxti", "10.97.53");
+    private final LabNetwork net = new LabNetwork("mxti", "10.97.53");
     private final AdoptionLab lab = new AdoptionLab(net, AdoptionLab.BIN);
     private final Site east = new Site(lab, "pg-east", 1);
     private final Site west = new Site(lab.neighbor(), "pg-west", 4);

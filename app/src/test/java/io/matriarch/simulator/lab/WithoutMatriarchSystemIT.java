@@ -3,7 +3,7 @@ package io.matriarch.simulator.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.installation.Programs;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ final class WithoutMatriarchSystemIT {
 
     private static final String AGENT = ".*java.* agent( .*)?";
 
-    private final Net net = new Net("mxwm", "10.97.78");
+    private final LabNetwork net = new LabNetwork("mxwm", "10.97.78");
     private final AdoptionLab lab = new AdoptionLab(net, AdoptionLab.BIN);
     private final Site site = new Site(lab, "pg-shop", 1);
     private final List<DriverClient> clients = new ArrayList<>();
@@ -90,7 +90,7 @@ final class WithoutMatriarchSystemIT {
     }
 
     private void watchClients(Duration time) throws InterruptedException {
-        Time.real().rest(time);
+        RealTime.real().sleep(time);
         var before = clients.stream().map(client -> client.lines().size()).toList();
         for (var i = 0; i < clients.size(); i++) {
             var client = clients.get(i);

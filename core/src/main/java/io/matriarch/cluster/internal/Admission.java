@@ -56,29 +56,29 @@ public enum Admission {
     /**
      * The verdict.
      *
-     * @param there whether the command is for an instance that the operation occupies
+     * @param onSameInstance whether the command is for an instance that the operation occupies
      */
-    public static Admission of(Requested requested, Stage stage, boolean there) {
+    public static Admission of(Requested requested, Stage stage, boolean onSameInstance) {
         return switch (stage) {
             case WAITING -> ALLOWED;
             case LEADER_CHANGE -> duringLeaderChange(requested);
-            case RESTART_OR_REINIT -> duringRestartOrReinit(requested, there);
-            case BACKUP -> duringBackup(requested, there);
-            case RESTORE -> duringRestore(requested, there);
-            case JOB -> duringJob(requested, there);
-            case BRANCH -> duringBranch(requested, there);
-            case INSTANCE_REMOVAL -> duringInstanceRemoval(requested, there);
+            case RESTART_OR_REINIT -> duringRestartOrReinit(requested, onSameInstance);
+            case BACKUP -> duringBackup(requested, onSameInstance);
+            case RESTORE -> duringRestore(requested, onSameInstance);
+            case JOB -> duringJob(requested, onSameInstance);
+            case BRANCH -> duringBranch(requested, onSameInstance);
+            case INSTANCE_REMOVAL -> duringInstanceRemoval(requested, onSameInstance);
             case MEMBER_BY_MEMBER -> duringMemberByMember(requested);
             case ROTATION -> duringRotation(requested);
             case HANDOVER -> duringHandover(requested);
             case ADOPTION_CLEANUP -> duringAdoptionCleanup(requested);
             case REHEARSAL -> duringRehearsal(requested);
             case OFFLINE -> duringOffline(requested);
-            case AFTER_UPGRADE -> duringAfterUpgrade(requested, there);
-            case UPGRADE_ENDED -> duringUpgradeEnded(requested, there);
+            case AFTER_UPGRADE -> duringAfterUpgrade(requested, onSameInstance);
+            case UPGRADE_ENDED -> duringUpgradeEnded(requested, onSameInstance);
             case OUTDATED_JOURNAL -> duringOutdatedJournal(requested);
             case CLUSTER_REMOVAL -> duringClusterRemoval(requested);
-            case HOST -> duringHostWork(requested, there);
+            case HOST -> duringHostWork(requested, onSameInstance);
             case ETCD_MOVE -> duringEtcdMove(requested);
             case HANDS_OFF -> duringHandsOff(requested);
         };
@@ -95,12 +95,12 @@ public enum Admission {
         };
     }
 
-    private static Admission duringRestartOrReinit(Requested requested, boolean there) {
+    private static Admission duringRestartOrReinit(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
             case UPGRADE -> NOT_READY;
-            case RESTART_OR_REINIT, BACKUP, JOB, RESTORE -> there ? BUSY : ALLOWED;
-            case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
+            case RESTART_OR_REINIT, BACKUP, JOB, RESTORE -> onSameInstance ? BUSY : ALLOWED;
+            case REMOVE_INSTANCE -> onSameInstance ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
@@ -108,14 +108,14 @@ public enum Admission {
         };
     }
 
-    private static Admission duringBackup(Requested requested, boolean there) {
+    private static Admission duringBackup(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE -> BUSY;
             case RELEASE -> SUPERSEDES;
             case UPGRADE -> NOT_READY;
-            case BACKUP, RESTORE -> there ? BUSY : ALLOWED;
+            case BACKUP, RESTORE -> onSameInstance ? BUSY : ALLOWED;
             case JOB -> ALLOWED;
-            case REMOVE_INSTANCE, RESTART_OR_REINIT -> there ? SUPERSEDES : ALLOWED;
+            case REMOVE_INSTANCE, RESTART_OR_REINIT -> onSameInstance ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> SUPERSEDES;
@@ -123,12 +123,12 @@ public enum Admission {
         };
     }
 
-    private static Admission duringRestore(Requested requested, boolean there) {
+    private static Admission duringRestore(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE, SWITCHOVER, RESTORE -> BUSY;
             case UPGRADE -> NOT_READY;
-            case RESTART_OR_REINIT, BACKUP, JOB -> there ? BUSY : ALLOWED;
-            case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
+            case RESTART_OR_REINIT, BACKUP, JOB -> onSameInstance ? BUSY : ALLOWED;
+            case REMOVE_INSTANCE -> onSameInstance ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, FAILOVER, PAUSE -> ALLOWED;
             case RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
@@ -136,12 +136,12 @@ public enum Admission {
         };
     }
 
-    private static Admission duringJob(Requested requested, boolean there) {
+    private static Admission duringJob(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case HANDS_OFF, RELEASE, UPGRADE -> BUSY;
-            case JOB -> there ? BUSY : ALLOWED;
+            case JOB -> onSameInstance ? BUSY : ALLOWED;
             case REMOVE_CLUSTER -> SUPERSEDES;
-            case REMOVE_INSTANCE, RESTORE -> there ? SUPERSEDES : ALLOWED;
+            case REMOVE_INSTANCE, RESTORE -> onSameInstance ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME -> ALLOWED;
             case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION, BACKUP, ROTATE ->
                 ALLOWED;
@@ -150,11 +150,11 @@ public enum Admission {
         };
     }
 
-    private static Admission duringBranch(Requested requested, boolean there) {
+    private static Admission duringBranch(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case RELEASE -> BUSY;
             case REMOVE_CLUSTER -> SUPERSEDES;
-            case REMOVE_INSTANCE -> there ? SUPERSEDES : ALLOWED;
+            case REMOVE_INSTANCE -> onSameInstance ? SUPERSEDES : ALLOWED;
             case APPLY, ADD_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, RESUME, HANDS_OFF, UPGRADE -> ALLOWED;
             case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
@@ -162,11 +162,11 @@ public enum Admission {
         };
     }
 
-    private static Admission duringInstanceRemoval(Requested requested, boolean there) {
+    private static Admission duringInstanceRemoval(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, DUE, RELEASE -> BUSY;
             case UPGRADE -> NOT_READY;
-            case RESTART_OR_REINIT, BACKUP, JOB, RESTORE, REMOVE_INSTANCE -> there ? BUSY : ALLOWED;
+            case RESTART_OR_REINIT, BACKUP, JOB, RESTORE, REMOVE_INSTANCE -> onSameInstance ? BUSY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
@@ -241,10 +241,10 @@ public enum Admission {
         };
     }
 
-    private static Admission duringAfterUpgrade(Requested requested, boolean there) {
+    private static Admission duringAfterUpgrade(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case RELEASE, UPGRADE -> BUSY;
-            case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
+            case RESTART_OR_REINIT, RESTORE -> onSameInstance ? NOT_READY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
@@ -252,11 +252,11 @@ public enum Admission {
         };
     }
 
-    private static Admission duringUpgradeEnded(Requested requested, boolean there) {
+    private static Admission duringUpgradeEnded(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case RELEASE -> BUSY;
             case UPGRADE -> NOT_READY;
-            case RESTART_OR_REINIT, RESTORE -> there ? NOT_READY : ALLOWED;
+            case RESTART_OR_REINIT, RESTORE -> onSameInstance ? NOT_READY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER -> ALLOWED;
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
@@ -305,10 +305,10 @@ public enum Admission {
         };
     }
 
-    private static Admission duringHostWork(Requested requested, boolean there) {
+    private static Admission duringHostWork(Requested requested, boolean onSameInstance) {
         return switch (requested) {
             case HANDS_OFF, ROLLING_RESTART, RELEASE, UPGRADE, ROTATE, SITE_SWITCH, MOVE_ETCD -> BUSY;
-            case RESTART_OR_REINIT, JOB, RESTORE -> there ? BUSY : ALLOWED;
+            case RESTART_OR_REINIT, JOB, RESTORE -> onSameInstance ? BUSY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER, BACKUP -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
         };

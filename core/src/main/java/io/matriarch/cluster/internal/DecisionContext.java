@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** The inputs of every decision about a cluster. */
-public record DecisionContext(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+public record DecisionContext(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
 
     /** For decisions that are only shown, and so use up no operation ids. */
-    public static DecisionContext preview(ClusterState state, Observations seen, Instant now) {
-        return new DecisionContext(state, seen, now, () -> new OperationId("preview"));
+    public static DecisionContext preview(ClusterState state, Observations observations, Instant now) {
+        return new DecisionContext(state, observations, now, () -> new OperationId("preview"));
     }
 
     /** The same without using up operation ids. */
     public DecisionContext asPreview() {
-        return preview(state, seen, now);
+        return preview(state, observations, now);
     }
 
     public DecisionContext withState(ClusterState other) {
-        return new DecisionContext(other, seen, now, ids);
+        return new DecisionContext(other, observations, now, ids);
     }
 
     public Timings timings() {
@@ -36,7 +36,7 @@ public record DecisionContext(ClusterState state, Observations seen, Instant now
 
     /** The time without an orchestrator does not count. */
     public Instant deadline(Instant since, Duration limit) {
-        return Collections.max(List.of(since, seen.startedAt())).plus(limit);
+        return Collections.max(List.of(since, observations.startedAt())).plus(limit);
     }
 
     public boolean hasLasted(Instant since, Duration limit) {
@@ -46,18 +46,18 @@ public record DecisionContext(ClusterState state, Observations seen, Instant now
     /** Whether its agent is no longer waited for. That fences nothing. An orchestrator that has just started waits longer. */
     public boolean isLost(InstanceId id) {
         var ttl = timings().lease().ttl();
-        return isUnreachableFor(id, seen.node(id).report().isPresent() ? ttl : ttl.multipliedBy(3));
+        return isUnreachableFor(id, observations.node(id).report().isPresent() ? ttl : ttl.multipliedBy(3));
     }
 
     public boolean isUnreachableFor(InstanceId id, Duration time) {
-        var node = seen.node(id);
+        var node = observations.node(id);
         return !node.isAttached() && !now.isBefore(node.contact().since().plus(time));
     }
 
     /** Whether the primary's agent says that it runs as primary under the leader key. Its commits may wait for a standby. */
     public boolean primaryServes() {
         return state.leader()
-                .flatMap(leader -> seen.node(leader.instance()).word())
+                .flatMap(leader -> observations.node(leader.instance()).currentReport())
                 .filter(AgentReport::servesWrites)
                 .isPresent();
     }

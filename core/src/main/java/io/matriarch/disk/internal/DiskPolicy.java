@@ -273,7 +273,7 @@ public final class DiskPolicy {
         }
         var refuses = !full.isEmpty() && input.role() == Role.PRIMARY;
         if (refuses && !before.refusesWrites()) {
-            record(Stage.WRITES_REFUSED, DiskWords.refusal(full.getFirst()));
+            record(Stage.WRITES_REFUSED, DiskMessages.refusal(full.getFirst()));
         } else if (full.isEmpty() && before.parameters().containsKey(READ_ONLY) && input.role() != Role.STANDBY) {
             record(Stage.WRITES_RESUMED, "writes are no longer refused");
         }
@@ -299,7 +299,7 @@ public final class DiskPolicy {
     }
 
     private void record(Stage stage, String what, Volume volume) {
-        record(stage, what + ": " + DiskWords.of(reported(volume, episodes, input)));
+        record(stage, what + ": " + DiskMessages.of(reported(volume, episodes, input)));
     }
 
     private void record(Stage stage, String message) {

@@ -5,7 +5,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -91,13 +91,13 @@ public record RestorePlan(InstanceId host, String repository, SystemArchive.Stor
     }
 
     /** The request with this timeline and backup. A name or a transaction may lie before the backup, so for those it stays open. */
-    public Restoration pinned(Restoration asked) {
-        return new Restoration(
+    public RestoreSpec pinned(RestoreSpec asked) {
+        return new RestoreSpec(
                 asked.target(),
                 isSearchedFor(asked.target()) ? asked.backup() : Optional.of(backup().label()),
                 Optional.of(path.timeline()),
                 asked.exclusive(),
-                Optional.of(new Restoration.Source(archive().system(), archive().major())),
+                Optional.of(new RestoreSpec.Source(archive().system(), archive().major())),
                 asked.acceptsInvalid());
     }
 

@@ -4,10 +4,10 @@ import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param isOurs whether that archive is of this cluster, and not of an earlier one of its name
  */
 public record RestorePlanner(
-        SequencedMap<InstanceId, Catalog> catalogs, TimelineLog log, Predicate<SystemArchive> isOurs) {
+        SequencedMap<InstanceId, BackupCatalog> catalogs, TimelineLog log, Predicate<SystemArchive> isOurs) {
 
     /** The answer. */
     public sealed interface Choice {
@@ -72,7 +72,7 @@ public record RestorePlanner(
         return problems;
     }
 
-    public Choice plan(Restoration asked) {
+    public Choice plan(RestoreSpec asked) {
         var named = all().filter(plan ->
                         asked.backup().map(plan.backup().label()::equals).orElse(true))
                 .toList();
@@ -141,7 +141,7 @@ public record RestorePlanner(
         };
     }
 
-    private Stream<RestorePlan> onTargetTimelines(RestorePlan own, Restoration asked, WalPaths paths) {
+    private Stream<RestorePlan> onTargetTimelines(RestorePlan own, RestoreSpec asked, WalPaths paths) {
         var plans = timelines(own, asked).stream()
                 .map(timeline -> paths.along(own, timeline))
                 .filter(plan -> plan.path().passes(own.stored()))
@@ -161,7 +161,7 @@ public record RestorePlanner(
     }
 
     /** The preferred one first. Unless the operator names a backup or a timeline, "the latest" never means an earlier timeline or repository. */
-    private List<Timeline> timelines(RestorePlan own, Restoration asked) {
+    private List<Timeline> timelines(RestorePlan own, RestoreSpec asked) {
         var isNamed = asked.backup().isPresent();
         var declared = log.periods().isEmpty() ? declaredArchivesLike(own.archive()) : List.<SystemArchive>of();
         if (own.isInFormerRepository() && !declared.isEmpty() && !isNamed) {
@@ -222,7 +222,7 @@ public record RestorePlanner(
                 .thenComparing(plan -> plan.backup().endedAt(), Comparator.reverseOrder());
     }
 
-    private List<Condition> conditions(Restoration asked, List<RestorePlan> plans) {
+    private List<Condition> conditions(RestoreSpec asked, List<RestorePlan> plans) {
         var isNamed = asked.backup().isPresent();
         var system = plans.getFirst().archive().system();
         var furthest = plans.stream()

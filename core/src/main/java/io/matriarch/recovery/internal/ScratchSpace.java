@@ -1,6 +1,6 @@
 package io.matriarch.recovery.internal;
 
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.text.Amounts;
 import java.util.Optional;
@@ -19,14 +19,14 @@ public final class ScratchSpace {
     private ScratchSpace() {}
 
     /** What a drill or a branch leaves free: a tenth of the disk, within limits. It is stopped at half of that, before the disk costs the server a slot. */
-    public static long reserve(Supplies.Disk disk) {
+    public static long reserve(ResourceHeadroom.Disk disk) {
         return Math.max(
                 Math.clamp(disk.totalBytes() / 10, SPARE_BYTES, MOST_RESERVE_BYTES),
                 2 * new DiskLimits(disk.totalBytes()).cleanUp());
     }
 
     /** Why a copy does not fit. */
-    public static Optional<String> lack(Supplies.Disk disk, long copyBytes, long reserveBytes) {
+    public static Optional<String> lack(ResourceHeadroom.Disk disk, long copyBytes, long reserveBytes) {
         return disk.freeBytes() >= copyBytes + reserveBytes
                 ? Optional.empty()
                 : Optional.of(

@@ -77,7 +77,7 @@ public final class PoolLimits {
 
     /** Empty without PgBouncer. */
     public static Optional<PoolLimits> of(ClusterSettings settings) {
-        return settings.around().pooler().map(pooler -> new PoolLimits(settings, pooler));
+        return settings.sidecars().pooler().map(pooler -> new PoolLimits(settings, pooler));
     }
 
     /** The declared databases and the one that every server has, each with its limits. */
@@ -246,6 +246,6 @@ public final class PoolLimits {
         var declared = settings.parameters().getOrDefault("max_connections", "");
         return declared.matches("[1-9]\\d{0,5}")
                 ? Integer.parseInt(declared)
-                : settings.inside().tuning().map(TuningSpec::maxConnections).orElse(100);
+                : settings.databaseSettings().tuning().map(TuningSpec::maxConnections).orElse(100);
     }
 }

@@ -6,11 +6,11 @@ import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.testing.Scene;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -73,19 +73,19 @@ final class RestorePlannerTest {
 
     @Test
     void aNameIsLookedForInEveryBackupOfTheCurrentHistory() {
-        assertThat(plan(Restoration.to(new RecoveryTarget.RestorePoint("here"))))
+        assertThat(plan(RestoreSpec.to(new RecoveryTarget.RestorePoint("here"))))
                 .isEqualTo("40 on 3, 10 on 3");
     }
 
     @Test
     void aPositionTakesTheLastBackupBeforeIt() {
-        assertThat(plan(Restoration.to(new RecoveryTarget.Position(new Lsn(22 * SEGMENT)))))
+        assertThat(plan(RestoreSpec.to(new RecoveryTarget.Position(new Lsn(22 * SEGMENT)))))
                 .isEqualTo("10 on 3");
     }
 
     @Test
     void anEarlierTimelineUndoesARestore() {
-        assertThat(plan(new Restoration(
+        assertThat(plan(new RestoreSpec(
                         new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.of(new Timeline(1)), false)))
                 .startsWith("20 on 1");
     }
@@ -95,7 +95,7 @@ final class RestorePlannerTest {
         wal.set(1, run(2, 15, 30, 33, 45));
 
         assertThat(plan(at(44))).startsWith("40 on");
-        assertThat(List.of(plan(at(65)), plan(Restoration.to(new RecoveryTarget.EndOfWal()))))
+        assertThat(List.of(plan(at(65)), plan(RestoreSpec.to(new RecoveryTarget.EndOfWal()))))
                 .allMatch(why -> why.contains("the archive lacks 00000002000000000000001F"));
     }
 
@@ -103,7 +103,7 @@ final class RestorePlannerTest {
     void theLatestStopsAtAGapOnlyFromANamedBackup() {
         wal.set(1, run(2, 15, 30, 33, 45));
 
-        assertThat(plan(new Restoration(
+        assertThat(plan(new RestoreSpec(
                         new RecoveryTarget.EndOfWal(), Optional.of(label(40)), Optional.empty(), false)))
                 .isEqualTo("40 on 3");
     }
@@ -113,8 +113,8 @@ final class RestorePlannerTest {
         repositoryName = "former-1";
 
         assertThat(List.of(
-                        plan(Restoration.to(new RecoveryTarget.EndOfWal())),
-                        plan(Restoration.to(new RecoveryTarget.EndOfBackup()))))
+                        plan(RestoreSpec.to(new RecoveryTarget.EndOfWal())),
+                        plan(RestoreSpec.to(new RecoveryTarget.EndOfBackup()))))
                 .allMatch(why -> why.startsWith("no backup"));
         assertThat(plan(at(65))).startsWith("40 on 3");
     }
@@ -125,11 +125,11 @@ final class RestorePlannerTest {
         wal.removeLast();
         wal.set(1, run(2, 15, 45, 33, 59));
 
-        assertThat(plan(Restoration.to(new RecoveryTarget.Position(new Lsn(39 * SEGMENT)))))
+        assertThat(plan(RestoreSpec.to(new RecoveryTarget.Position(new Lsn(39 * SEGMENT)))))
                 .startsWith("40 on 2");
         assertThat(List.of(
-                        plan(Restoration.to(new RecoveryTarget.Position(new Lsn(42 * SEGMENT)))),
-                        plan(Restoration.to(new RecoveryTarget.EndOfWal()))))
+                        plan(RestoreSpec.to(new RecoveryTarget.Position(new Lsn(42 * SEGMENT)))),
+                        plan(RestoreSpec.to(new RecoveryTarget.EndOfWal()))))
                 .allMatch(why -> why.startsWith("no backup"));
     }
 
@@ -140,8 +140,8 @@ final class RestorePlannerTest {
         wal.removeLast();
         wal.set(1, run(2, 15, lastSegment, 33, 59));
 
-        assertThat(plan(Restoration.to(new RecoveryTarget.Transaction(4711)))).contains(expected);
-        assertThat(plan(new Restoration(
+        assertThat(plan(RestoreSpec.to(new RecoveryTarget.Transaction(4711)))).contains(expected);
+        assertThat(plan(new RestoreSpec(
                         new RecoveryTarget.EndOfWal(), Optional.of(label(40)), Optional.empty(), false)))
                 .contains(expected);
     }
@@ -149,7 +149,7 @@ final class RestorePlannerTest {
     @Test
     void theLatestIsRefusedIfOnlyTheParentTimelineHasTheSegmentOfTheFork() {
         wal.removeLast();
-        var latest = Restoration.to(new RecoveryTarget.EndOfWal());
+        var latest = RestoreSpec.to(new RecoveryTarget.EndOfWal());
         assertThat(plan(latest)).startsWith("40 on 3");
 
         wal.set(1, run(2, 15, 40, 33, 59));
@@ -157,9 +157,9 @@ final class RestorePlannerTest {
 
         log = TimelineLog.NONE;
         assertThat(plan(latest)).contains("choose with --timeline");
-        assertThat(plan(new Restoration(latest.target(), Optional.of(label(40)), Optional.empty(), false)))
+        assertThat(plan(new RestoreSpec(latest.target(), Optional.of(label(40)), Optional.empty(), false)))
                 .contains("choose with --timeline");
-        assertThat(plan(new Restoration(latest.target(), Optional.empty(), Optional.of(new Timeline(2)), false)))
+        assertThat(plan(new RestoreSpec(latest.target(), Optional.empty(), Optional.of(new Timeline(2)), false)))
                 .startsWith("40 on 2");
     }
 
@@ -177,7 +177,7 @@ final class RestorePlannerTest {
                         new RecoveryTarget.EndOfWal(),
                         new RecoveryTarget.Transaction(4711),
                         new RecoveryTarget.Position(new Lsn(45 * SEGMENT)))
-                .map(Restoration::to)
+                .map(RestoreSpec::to)
                 .toList();
         assertThat(targets).allSatisfy(target -> assertThat(plan(target)).isEqualTo("40 on 3, 10 on 3"));
 
@@ -198,8 +198,8 @@ final class RestorePlannerTest {
                 List.of(run(4, 45, 60, 75, 90))));
 
         assertThat(Stream.of(new RecoveryTarget.EndOfWal(), new RecoveryTarget.Transaction(4711)))
-                .allSatisfy(target -> assertThat(plan(Restoration.to(target))).isEqualTo("40 on 3, 10 on 3"));
-        assertThat(plan(Restoration.to(new RecoveryTarget.Moment(minute(85))))).doesNotContain("80 on");
+                .allSatisfy(target -> assertThat(plan(RestoreSpec.to(target))).isEqualTo("40 on 3, 10 on 3"));
+        assertThat(plan(RestoreSpec.to(new RecoveryTarget.Moment(minute(85))))).doesNotContain("80 on");
     }
 
     @Test
@@ -207,7 +207,7 @@ final class RestorePlannerTest {
         wal.set(1, run(2, 15, 45, 33, 59));
         forks.set(1, fork(3, 2, 44));
 
-        assertThat(plan(Restoration.to(new RecoveryTarget.Position(new Lsn(42 * SEGMENT)))))
+        assertThat(plan(RestoreSpec.to(new RecoveryTarget.Position(new Lsn(42 * SEGMENT)))))
                 .contains("WAL of timeline 3 from before");
     }
 
@@ -220,7 +220,7 @@ final class RestorePlannerTest {
                 new TimelineLog.Period(upgraded, new Timeline(1), minute(0), false, Optional.empty()),
                 period(2, 30, false)));
 
-        assertThat(plan(new Restoration(
+        assertThat(plan(new RestoreSpec(
                         new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.of(new Timeline(1)), false)))
                 .isEqualTo("1 on 1");
     }
@@ -244,7 +244,7 @@ final class RestorePlannerTest {
                 new TimelineLog.Period(old, new Timeline(1), minute(0), false, Optional.empty()), period(1, 7, false)));
         assertThat(plan(at(5))).isEqualTo("1 on 1");
         assertThat(plan(at(8))).as("between the upgrade and its backup").startsWith("no backup");
-        assertThat(plan(Restoration.to(new RecoveryTarget.EndOfWal()))).isEqualTo("20 on 1, 10 on 1");
+        assertThat(plan(RestoreSpec.to(new RecoveryTarget.EndOfWal()))).isEqualTo("20 on 1, 10 on 1");
     }
 
     @ParameterizedTest
@@ -260,7 +260,7 @@ final class RestorePlannerTest {
                             .anyMatch(range -> range.from().isBefore(moment) && moment.isBefore(range.until())))
                     .as("minute %d", minute)
                     .isEqualTo(
-                            planner().plan(Restoration.to(new RecoveryTarget.Moment(moment)))
+                            planner().plan(RestoreSpec.to(new RecoveryTarget.Moment(moment)))
                                     instanceof RestorePlanner.Choice.Found);
         }
         assertThat(ranges).hasSize(3);
@@ -275,7 +275,7 @@ final class RestorePlannerTest {
                 .containsExactly(1, 3);
     }
 
-    private String plan(Restoration asked) {
+    private String plan(RestoreSpec asked) {
         return switch (planner().plan(asked)) {
             case RestorePlanner.Choice.None(var why) -> why;
             case RestorePlanner.Choice.Found(var plans) ->
@@ -287,17 +287,17 @@ final class RestorePlannerTest {
     }
 
     private RestorePlanner planner() {
-        var repository = new Catalog.Repository(
+        var repository = new BackupCatalog.Repository(
                 repositoryName,
                 Stream.concat(earlier.stream(), Stream.of(archive())).toList(),
                 Optional.empty());
-        var second = new Catalog.Repository(secondName, inSecondRepository, Optional.empty());
+        var second = new BackupCatalog.Repository(secondName, inSecondRepository, Optional.empty());
         return new RestorePlanner(
                 new TreeMap<>(Map.of(
                         Scene.instance(1),
-                        Catalog.unknown("its agent is unreachable"),
+                        BackupCatalog.unknown("its agent is unreachable"),
                         Scene.instance(2),
-                        new Catalog(List.of(repository, second), List.of(14, 15), Optional.empty()))),
+                        new BackupCatalog(List.of(repository, second), List.of(14, 15), Optional.empty()))),
                 log,
                 archive -> archive.system().equals(OURS)
                         || log.periods().getFirst().system().equals(archive.system()));
@@ -307,12 +307,12 @@ final class RestorePlannerTest {
         return new SystemArchive(OURS, 15, SEGMENT, backups, forks, wal);
     }
 
-    private static Restoration at(int minute) {
-        return Restoration.to(new RecoveryTarget.Moment(minute(minute)));
+    private static RestoreSpec at(int minute) {
+        return RestoreSpec.to(new RecoveryTarget.Moment(minute(minute)));
     }
 
-    private static Restoration named(int minute) {
-        return new Restoration(new RecoveryTarget.EndOfBackup(), Optional.of(label(minute)), Optional.empty(), false);
+    private static RestoreSpec named(int minute) {
+        return new RestoreSpec(new RecoveryTarget.EndOfBackup(), Optional.of(label(minute)), Optional.empty(), false);
     }
 
     private static Instant minute(int minute) {

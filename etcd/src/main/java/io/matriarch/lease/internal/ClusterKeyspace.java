@@ -15,7 +15,7 @@ public record ClusterKeyspace(LeaderKeys keys, Optional<String> addressKey) {
     public static ClusterKeyspace of(ClusterName cluster, ClusterSettings settings) {
         return new ClusterKeyspace(
                 LeaderKeys.of(settings.namespace(), cluster),
-                settings.around()
+                settings.sidecars()
                         .virtualAddress()
                         .filter(_ -> !settings.usesExternalEtcd())
                         .map(_ -> LeaderKeys.of(settings.namespace() + ".address/", cluster)

@@ -1,9 +1,9 @@
 package io.matriarch.lease.internal;
 
 import io.matriarch.lease.internal.MemberKeys.Reading;
-import io.matriarch.lease.internal.Residence.Active;
-import io.matriarch.lease.internal.Residence.Invited;
-import io.matriarch.lease.internal.Residence.Sealed;
+import io.matriarch.lease.internal.ClusterLocation.Active;
+import io.matriarch.lease.internal.ClusterLocation.Invited;
+import io.matriarch.lease.internal.ClusterLocation.Sealed;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.runtime.Ticker;
@@ -117,7 +117,7 @@ public final class EtcdTransition implements AutoCloseable {
     }
 
     /** For two different etcds. */
-    private static Verdict between(Reading here, Residence destination) {
+    private static Verdict between(Reading here, ClusterLocation destination) {
         var source = here.residence();
         if (destination instanceof Active) {
             return source instanceof Active ? Verdict.OCCUPIED : Verdict.USABLE;

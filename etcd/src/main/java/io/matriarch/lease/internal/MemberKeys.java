@@ -46,11 +46,11 @@ final class MemberKeys implements AutoCloseable {
      */
     record Reading(
             MemberKeys member,
-            Residence residence,
+            ClusterLocation residence,
             long revision,
             Optional<String> primary,
             Optional<String> system,
-            Optional<Residence.Invited> permitted) {}
+            Optional<ClusterLocation.Invited> permitted) {}
 
     private final String url;
     private final MemberSession session;
@@ -88,11 +88,11 @@ final class MemberKeys implements AutoCloseable {
         var text = epoch.map(key -> key.getValue().toStringUtf8());
         return new Reading(
                 this,
-                text.map(Residence::parse).orElseGet(Residence.Absent::new),
+                text.map(ClusterLocation::parse).orElseGet(ClusterLocation.Absent::new),
                 epoch.map(KeyValue::getModRevision).orElse(0L),
                 found(answer, 1).flatMap(_ -> text).flatMap(EpochRecord::parse).map(EpochRecord::takenBy),
                 found(answer, 2).map(key -> key.getValue().toStringUtf8()),
-                found(answer, 3).map(key -> new Residence.Invited(key.getValue().toStringUtf8())));
+                found(answer, 3).map(key -> new ClusterLocation.Invited(key.getValue().toStringUtf8())));
     }
 
     /** Whether {@code other} knows a lease that is granted here. Cluster IDs cannot tell: they are equal wherever the initial peer URLs were. */
@@ -109,7 +109,7 @@ final class MemberKeys implements AutoCloseable {
                 .isPresent();
     }
 
-    void permit(Reading active, Residence.Invited invitation) {
+    void permit(Reading active, ClusterLocation.Invited invitation) {
         require(transact(ifUnchanged(active).addSuccess(put(keyspace.move(), invitation.move()))));
     }
 
@@ -118,16 +118,16 @@ final class MemberKeys implements AutoCloseable {
     }
 
     /** Also deletes what the cluster has left here when it moved away. */
-    void invite(Reading seen, Residence.Invited invitation) {
+    void invite(Reading seen, ClusterLocation.Invited invitation) {
         var request = ifUnchanged(seen).addSuccess(put(keys.epoch(), invitation.text()));
-        if (seen.residence() instanceof Residence.Sealed) {
+        if (seen.residence() instanceof ClusterLocation.Sealed) {
             request.addSuccess(delete(keys.prefix(), keys.epoch()))
                     .addSuccess(delete(keys.epoch() + "\0", keyspace.end()));
         }
         require(transact(request));
     }
 
-    void seal(Reading seen, Residence.Sealed seal) {
+    void seal(Reading seen, ClusterLocation.Sealed seal) {
         var all = all();
         var bytes = all.stream().mapToInt(KeyValue::getSerializedSize).sum();
         if (all.size() > MOST_KEYS || bytes > MOST_BYTES) {
@@ -148,7 +148,7 @@ final class MemberKeys implements AutoCloseable {
      * Replaces the invitation with the sealed keys, unless another process has. Each lease keeps its ID and starts its TTL after the seal, so it
      * outlasts whatever its holder was granted here.
      */
-    void copyTo(Reading invited, Residence.Sealed seal) {
+    void copyTo(Reading invited, ClusterLocation.Sealed seal) {
         var all = all();
         var alive = all.stream()
                 .map(KeyValue::getLease)

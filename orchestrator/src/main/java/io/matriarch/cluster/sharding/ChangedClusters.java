@@ -9,7 +9,7 @@ import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
@@ -57,7 +57,7 @@ final class ChangedClusters implements ClusterGateway {
         return heads.get().thenApply(now -> {
             var each = new TreeMap<ClusterName, CompletionStage<Optional<ClusterView>>>();
             now.forEach((name, head) -> each.put(
-                    name, viewAt(name, head).thenApply(view -> Optional.of(view).filter(ShardedClusters::isOurs))));
+                    name, viewAt(name, head).thenApply(view -> Optional.of(view).filter(ShardedClusters::isManaged))));
             return each;
         });
     }
@@ -115,7 +115,7 @@ final class ChangedClusters implements ClusterGateway {
     }
 
     @Override
-    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+    public CompletionStage<BackupCatalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return live.catalog(instance, archivesFirst, query);
     }
 

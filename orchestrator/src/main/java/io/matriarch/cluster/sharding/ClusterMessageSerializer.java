@@ -15,7 +15,7 @@ import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
@@ -67,7 +67,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
             case ClusterActor.ReadCatalog m -> READ_CATALOG;
             case ClusterActor.Reconnect m -> RECONNECT;
             case Reconnection m -> RECONNECTION;
-            case Catalog m -> CATALOG;
+            case BackupCatalog m -> CATALOG;
             case CommandAnswer.Accepted m -> ACCEPTED;
             case CommandAnswer.Refused m -> REFUSED;
             case ClusterView m -> VIEW;
@@ -143,7 +143,7 @@ public final class ClusterMessageSerializer extends SerializerWithStringManifest
                             InstanceId.parse(tree.path("instance").asText()), replyTo(tree));
                 }
                 case RECONNECTION -> json.readValue(bytes, Reconnection.class);
-                case CATALOG -> json.readValue(bytes, Catalog.class);
+                case CATALOG -> json.readValue(bytes, BackupCatalog.class);
                 case DRIFT -> json.readValue(bytes, DriftReport.class);
                 case ACCEPTED -> json.readValue(bytes, CommandAnswer.Accepted.class);
                 case REFUSED -> json.readValue(bytes, CommandAnswer.Refused.class);

@@ -11,8 +11,8 @@ import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.cluster.Surroundings;
-import io.matriarch.cluster.internal.site.SiteCourier;
+import io.matriarch.cluster.ClusterDependencies;
+import io.matriarch.cluster.internal.site.SiteMessenger;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -20,7 +20,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.internal.job.RestoreQuery;
@@ -47,7 +47,7 @@ public final class ShardedClusters implements ClusterGateway {
     private static final EntityTypeKey<ClusterActor.Message> CLUSTERS =
             EntityTypeKey.create(ClusterActor.Message.class, "cluster");
     /** Short, because a plan does not need the answer. */
-    private static final Duration DRIFT_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(50);
 
@@ -77,12 +77,12 @@ public final class ShardedClusters implements ClusterGateway {
      */
     public static ShardedClusters start(
             ActorSystem<?> system,
-            Surroundings surroundings,
+            ClusterDependencies dependencies,
             Supplier<SortedSet<ClusterName>> journalled,
             Executor blocking) {
         var sharding = ClusterSharding.get(system);
         var gateway = new CompletableFuture<ShardedClusters>();
-        SiteCourier.Clusters others = (cluster, command, answer) -> {
+        SiteMessenger.Clusters others = (cluster, command, answer) -> {
             var _ = gateway.thenCompose(ready -> ready.execute(cluster, command))
                     .thenAccept(answer);
         };
@@ -91,11 +91,11 @@ public final class ShardedClusters implements ClusterGateway {
                         entity -> ClusterActor.create(
                                 new ClusterName(entity.getEntityId()),
                                 PersistenceId.of(entity.getEntityTypeKey().name(), entity.getEntityId()),
-                                surroundings,
+                                dependencies,
                                 others))
                 .withAllocationStrategy(new InterleavedShards()));
         var clusters = new ShardedClusters(
-                sharding, EntityRequests.start(system, surroundings.ticker()), journalled, blocking);
+                sharding, EntityRequests.start(system, dependencies.ticker()), journalled, blocking);
         gateway.complete(clusters);
         return clusters;
     }
@@ -128,38 +128,38 @@ public final class ShardedClusters implements ClusterGateway {
     @Override
     public CompletionStage<Optional<ClusterView>> view(ClusterName cluster) {
         return known().thenCompose(names ->
-                names.contains(cluster) ? look(cluster) : CompletableFuture.completedStage(Optional.empty()));
+                names.contains(cluster) ? viewIfManaged(cluster) : CompletableFuture.completedStage(Optional.empty()));
     }
 
     @Override
     public CompletionStage<DriftReport> drift(ClusterName cluster, List<CatalogObject> drops) {
         return entity(cluster)
-                .<DriftReport>ask(replyTo -> new ClusterActor.FindDrift(drops, replyTo), DRIFT_PATIENCE)
+                .<DriftReport>ask(replyTo -> new ClusterActor.FindDrift(drops, replyTo), QUERY_TIMEOUT)
                 .exceptionally(_ -> DriftReport.unknown("the request timed out"));
     }
 
     @Override
-    public CompletionStage<Catalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+    public CompletionStage<BackupCatalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return entity(instance.cluster())
-                .<Catalog>ask(
+                .<BackupCatalog>ask(
                         replyTo -> new ClusterActor.ReadCatalog(instance, archivesFirst, replyTo, query),
                         query.filter(RestoreQuery::checks).isPresent() ? CHECK_TIMEOUT : CATALOG_TIMEOUT)
-                .exceptionally(_ -> Catalog.unknown("the request timed out"));
+                .exceptionally(_ -> BackupCatalog.unknown("the request timed out"));
     }
 
     @Override
     public CompletionStage<Reconnection> reconnect(InstanceId instance) {
         return entity(instance.cluster())
-                .<Reconnection>ask(replyTo -> new ClusterActor.Reconnect(instance, replyTo), DRIFT_PATIENCE)
+                .<Reconnection>ask(replyTo -> new ClusterActor.Reconnect(instance, replyTo), QUERY_TIMEOUT)
                 .exceptionally(_ -> Reconnection.unknown("the request timed out"));
     }
 
-    private CompletionStage<Optional<ClusterView>> look(ClusterName cluster) {
+    private CompletionStage<Optional<ClusterView>> viewIfManaged(ClusterName cluster) {
         return requests.view(entity(cluster))
-                .thenApply(view -> Optional.of(view).filter(ShardedClusters::isOurs));
+                .thenApply(view -> Optional.of(view).filter(ShardedClusters::isManaged));
     }
 
-    static boolean isOurs(ClusterView view) {
+    static boolean isManaged(ClusterView view) {
         return view.state().lifecycle() == Lifecycle.MANAGED || view.state().lifecycle() == Lifecycle.LEAVING;
     }
 
@@ -167,7 +167,7 @@ public final class ShardedClusters implements ClusterGateway {
     public CompletionStage<List<ClusterView>> all() {
         return allWithRemoved()
                 .thenApply(views -> views.stream()
-                        .filter(ShardedClusters::isOurs)
+                        .filter(ShardedClusters::isManaged)
                         .collect(Collectors.toCollection(ArrayList::new)));
     }
 
@@ -186,7 +186,7 @@ public final class ShardedClusters implements ClusterGateway {
     public CompletionStage<SortedMap<ClusterName, CompletionStage<Optional<ClusterView>>>> each() {
         return known().thenApply(names -> {
             var each = new TreeMap<ClusterName, CompletionStage<Optional<ClusterView>>>();
-            names.forEach(name -> each.put(name, look(name)));
+            names.forEach(name -> each.put(name, viewIfManaged(name)));
             return each;
         });
     }

@@ -55,7 +55,7 @@ public record ServerSoftware(InstanceId instance, boolean isPrimary, Software so
                     .findFirst()
                     .orElse(members.getFirst());
             var own =
-                    member.equals(primary) ? member.software.unlikeItsData() : member.software.unlike(primary.software);
+                    member.equals(primary) ? member.software.differencesFromItsData() : member.software.differencesFrom(primary.software);
             own.forEach(what -> found.add(member.instance + " " + what));
             member.gap.ifPresent(why -> found.add(
                     "the collations and libraries of %s were not all compared: %s".formatted(member.instance, why)));

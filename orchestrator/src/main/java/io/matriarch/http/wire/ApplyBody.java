@@ -140,7 +140,7 @@ public record ApplyBody(
 
         public static Notice of(InventoryNotice notice) {
             return new Notice(
-                    Words.kebab(notice.kind()), notice.path(), notice.line(), notice.sentence(), notice.suggestion());
+                    EnumNames.kebab(notice.kind()), notice.path(), notice.line(), notice.sentence(), notice.suggestion());
         }
     }
 

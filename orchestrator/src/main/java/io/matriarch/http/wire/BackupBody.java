@@ -60,7 +60,7 @@ public record BackupBody(
         var leader = state.leader()
                 .map(Leadership::instance)
                 .filter(id -> view.archives().containsKey(id));
-        var shared = state.settings().around().backups().filter(BackupSpec::isRemote);
+        var shared = state.settings().sidecars().backups().filter(BackupSpec::isRemote);
         return shared.isPresent() && leader.isPresent()
                 ? Map.of(leader.get(), view.archives().get(leader.get()))
                 : view.archives();

@@ -51,7 +51,7 @@ public record ClusterBody(
         return new ClusterBody(
                 state.name().value(),
                 view.sequence(),
-                Words.kebab(state.lifecycle()),
+                EnumNames.kebab(state.lifecycle()),
                 state.paused(),
                 state.epoch().value(),
                 state.leader().map(leadership -> leadership.instance().value()),

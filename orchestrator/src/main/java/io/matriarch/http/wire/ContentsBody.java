@@ -1,7 +1,7 @@
 package io.matriarch.http.wire;
 
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.catalog.CatalogState;
@@ -46,7 +46,7 @@ public record ContentsBody(@Is(InstanceId.class) List<String> pending, List<Shor
                     .filter(report -> report.isOf(view.state().settingsOf(instance)));
             contents.ifPresent(report -> shortfalls.addAll(of(instance, report)));
             parameters
-                    .lacks()
+                    .missingLibrariesWarning()
                     .ifPresent(what -> shortfalls.add(
                             new ShortfallBody(instance.value(), "%s %s".formatted(instance, what), true)));
             if (contents.isEmpty() && view.state().isLedBy(instance)) {
@@ -56,7 +56,7 @@ public record ContentsBody(@Is(InstanceId.class) List<String> pending, List<Shor
         return new ContentsBody(pending, shortfalls);
     }
 
-    private static List<ShortfallBody> of(InstanceId instance, ContentsReport report) {
+    private static List<ShortfallBody> of(InstanceId instance, DatabaseObjectsReport report) {
         return report.shortfalls().stream()
                 .map(lack -> new ShortfallBody(instance.value(), lack.sentence(), lack.wantsSoftware()))
                 .toList();

@@ -58,7 +58,7 @@ public record OperationBody(
 
     static OperationBody of(InstanceId instance, InstanceTask task) {
         return new OperationBody(
-                task.operation().value(), Words.kebab(task.kind()), Optional.of(instance.value()), task.startedAt());
+                task.operation().value(), EnumNames.kebab(task.kind()), Optional.of(instance.value()), task.startedAt());
     }
 
     static OperationBody of(Handover handover) {

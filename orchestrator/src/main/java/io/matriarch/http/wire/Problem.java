@@ -61,7 +61,7 @@ public record Problem(
 
         /** The rule that {@code value} breaks at {@code path}. */
         public static Violation of(String path, String value, String rule) {
-            return new Violation(Optional.empty(), Optional.empty(), path, Optional.of(Shown.of(value)), rule);
+            return new Violation(Optional.empty(), Optional.empty(), path, Optional.of(SafeText.of(value)), rule);
         }
     }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LiveInputs;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.ServiceSpec;
@@ -43,14 +43,14 @@ public record ServiceBody(
 
     /** All services of a cluster, in the order in which they were declared. */
     public static List<ServiceBody> all(ClusterView view) {
-        return view.state().settings().around().services().stream()
+        return view.state().settings().sidecars().services().stream()
                 .map(service -> of(service, view))
                 .toList();
     }
 
     private static ServiceBody of(ServiceSpec service, ClusterView view) {
-        var members = Standing.members(view.state());
-        var well = view.rows().stream()
+        var members = HostEligibility.members(view.state());
+        var healthy = view.rows().stream()
                 .filter(row -> RowBody.of(row).isWell())
                 .map(ClusterView.Row::instance)
                 .toList();
@@ -64,17 +64,17 @@ public record ServiceBody(
                 service.port(),
                 service.destinationPort(),
                 service.check(),
-                words(reported(service, view)
+                names(reported(service, view)
                         .orElseGet(() -> Routing.of(
                                 service,
                                 members,
                                 leader,
-                                well::contains,
+                                healthy::contains,
                                 instance -> view.state().standbys().standbys().contains(instance)))),
-                words(participants.stream()
+                names(participants.stream()
                         .map(participant -> participant.member().instance())
                         .toList()),
-                words(participants.stream()
+                names(participants.stream()
                         .filter(ServiceMembers.Participant::backup)
                         .map(participant -> participant.member().instance())
                         .toList()));
@@ -95,7 +95,7 @@ public record ServiceBody(
                 .filter(_ -> !byHost.isEmpty());
     }
 
-    private static List<String> words(List<InstanceId> instances) {
+    private static List<String> names(List<InstanceId> instances) {
         return instances.stream().map(InstanceId::value).toList();
     }
 }

@@ -28,5 +28,5 @@ public record TokenRequest(
         @Is(ApiRole.class) @Default("viewer") Optional<String> role,
         @Is(ClusterName.class) @Range(min = 1) Optional<List<String>> clusters,
 
-        @Range(min = 1, max = RequestLimits.LONGEST_TOKEN_SECONDS) @Default("" + RequestLimits.USUAL_TOKEN_SECONDS)
+        @Range(min = 1, max = RequestLimits.LONGEST_TOKEN_SECONDS) @Default("" + RequestLimits.DEFAULT_TOKEN_SECONDS)
         Optional<Long> expiresInSeconds) {}

@@ -44,7 +44,7 @@ final class NodeConverter {
 
     private final List<Flaw> flaws = new ArrayList<>();
     private final StringBuilder path = new StringBuilder();
-    private Extent extent = Extent.NONE;
+    private ExpandedSize size = ExpandedSize.NONE;
 
     /**
      * A part of the tree.
@@ -54,7 +54,7 @@ final class NodeConverter {
      */
     private record Converted(YamlNode node, int height, int pathLength) {}
 
-    private record Anchored(Converted part, Extent extent) {}
+    private record Anchored(Converted part, ExpandedSize size) {}
 
     /** Reading cannot go on; the last flaw says why. */
     private static final class Stopped extends RuntimeException {
@@ -89,7 +89,7 @@ final class NodeConverter {
             return expand(alias);
         }
         var anchor = ((NodeEvent) event).getAnchor();
-        var before = extent;
+        var before = size;
         if (anchor != null) {
             define(event, anchor);
         }
@@ -102,7 +102,7 @@ final class NodeConverter {
         requireDepth(event, converted.height());
         if (anchor != null) {
             // Unless a part inside it has taken the name: the later anchor wins.
-            anchors.replace(anchor, Optional.empty(), Optional.of(new Anchored(converted, extent.minus(before))));
+            anchors.replace(anchor, Optional.empty(), Optional.of(new Anchored(converted, size.minus(before))));
         }
         return converted;
     }
@@ -119,12 +119,12 @@ final class NodeConverter {
             throw stop(alias, "not valid YAML: found undefined alias " + YamlReader.shortened(alias.getAnchor()));
         }
         var anchored = anchors.get(alias.getAnchor()).orElseThrow(() -> stop(alias, "recursive YAML alias"));
-        count(alias, anchored.extent());
+        count(alias, anchored.size());
         return anchored.part();
     }
 
     private Scalar scalar(ScalarEvent event) {
-        count(event, new Extent(1, 0, event.getValue().length()));
+        count(event, new ExpandedSize(1, 0, event.getValue().length()));
         if (event.getValue().codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
             flaw(event, "", "a string must be valid Unicode, but an escape stands for half of a surrogate pair");
         }
@@ -146,7 +146,7 @@ final class NodeConverter {
         if (tag == null || tag.equals("!")) {
             return Optional.empty();
         }
-        count(event, new Extent(0, 0, tag.length()));
+        count(event, new ExpandedSize(0, 0, tag.length()));
         return Optional.of(tag);
     }
 
@@ -168,7 +168,7 @@ final class NodeConverter {
     }
 
     private void open(CollectionStartEvent start, Tag expected) {
-        count(start, new Extent(1, 0, 0));
+        count(start, new ExpandedSize(1, 0, 0));
         explicit(start, start.getTag())
                 .filter(tag -> !tag.equals(expected.getValue()))
                 .ifPresent(tag -> refuseTag(start, tag));
@@ -220,11 +220,11 @@ final class NodeConverter {
     }
 
     private String key(Event event, int depth) {
-        count(event, new Extent(0, 1, 0));
+        count(event, new ExpandedSize(0, 1, 0));
         if (event instanceof ScalarEvent scalar && scalar.getAnchor() == null) {
-            count(event, new Extent(0, 0, scalar.getValue().length()));
+            count(event, new ExpandedSize(0, 0, scalar.getValue().length()));
             if (scalar.isPlain()) {
-                FalseBlank.before(scalar.getValue()).ifPresent(problem -> flaw(scalar, "", problem));
+                UnicodeSpace.before(scalar.getValue()).ifPresent(problem -> flaw(scalar, "", problem));
             }
             return scalar.getValue();
         }
@@ -246,20 +246,20 @@ final class NodeConverter {
         }
     }
 
-    private void count(Event event, Extent more) {
-        extent = extent.plus(more);
-        var limit = extent.exceededLimit();
+    private void count(Event event, ExpandedSize more) {
+        size = size.plus(more);
+        var limit = size.exceededLimit();
         if (limit.isPresent()) {
             throw stop(event, "the file must not exceed %s after expanding aliases".formatted(limit.get()));
         }
     }
 
     private void requireDepth(Event event, int depth) {
-        if (depth > YamlReader.DEEPEST) {
+        if (depth > YamlReader.MAX_DEPTH) {
             throw stop(
                     event,
                     "Nesting Depth exceeded: the file must not exceed %d levels after expanding aliases"
-                            .formatted(YamlReader.DEEPEST));
+                            .formatted(YamlReader.MAX_DEPTH));
         }
     }
 

@@ -19,7 +19,7 @@ import org.yaml.snakeyaml.parser.ParserImpl;
 public final class YamlReader {
 
     public static final int LARGEST_BYTES = 8 * 1024 * 1024;
-    public static final int DEEPEST = 50;
+    public static final int MAX_DEPTH = 50;
 
     private static final int LONGEST_QUOTE = 300;
 
@@ -40,8 +40,8 @@ public final class YamlReader {
                 return malformed(0, 0, "not valid YAML: " + problem);
             }
             // The parser may notice such a character only on the next line.
-            return FalseBlank.in(text, mark.getLine() + 1)
-                    .or(() -> FalseBlank.in(text, mark.getLine()))
+            return UnicodeSpace.in(text, mark.getLine() + 1)
+                    .or(() -> UnicodeSpace.in(text, mark.getLine()))
                     .map(flaw -> new Malformed(List.of(flaw)))
                     .orElseGet(() -> malformed(mark.getLine() + 1, mark.getColumn() + 1, "not valid YAML: " + problem));
         } catch (YAMLException e) {

@@ -1,7 +1,7 @@
 package io.matriarch.repository.internal;
 
 import io.matriarch.protocol.internal.backup.Retention;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.PitrSource;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +15,7 @@ final class OriginForecast {
 
     private OriginForecast() {}
 
-    static String of(Origin origin, List<RepositoryCheck.Result> results) {
+    static String of(PitrSource origin, List<RepositoryCheck.Result> results) {
         var asked = origin.restoration();
         var replies = results.stream()
                 .filter(result -> result.probe().stanza().equals(origin.cluster()))

@@ -16,7 +16,7 @@ import io.matriarch.protocol.internal.backup.BackrestVersion;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.PitrSource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -56,7 +56,7 @@ public record RepositoryCheck(
 
         /** A cloned cluster may use its source's repository, where not even a test file may be written. */
         public boolean mayWrite() {
-            return host.settings().inside().origin().isEmpty();
+            return host.settings().databaseSettings().origin().isEmpty();
         }
     }
 
@@ -128,12 +128,12 @@ public record RepositoryCheck(
     }
 
     /** The source of a new cluster that is about to be restored. */
-    private Optional<Origin> origin() {
-        return declared.settings().inside().origin().filter(_ -> present.isEmpty());
+    private Optional<PitrSource> origin() {
+        return declared.settings().databaseSettings().origin().filter(_ -> present.isEmpty());
     }
 
     Optional<BackupSpec> before() {
-        return present.flatMap(state -> state.settings().around().backups());
+        return present.flatMap(state -> state.settings().sidecars().backups());
     }
 
     private boolean changes(int repository) {

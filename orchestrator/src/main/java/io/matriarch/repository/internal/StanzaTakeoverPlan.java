@@ -1,7 +1,7 @@
 package io.matriarch.repository.internal;
 
 import io.matriarch.protocol.internal.backup.BackrestOptions;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.internal.discard.Destruction;
@@ -23,7 +23,7 @@ import java.util.List;
 public record StanzaTakeoverPlan(List<String> repositories, List<Destruction> destroys, List<String> problems) {
 
     /** @param catalog as the primary reads it */
-    public static StanzaTakeoverPlan of(BackupSpec declared, Catalog catalog, Instant now) {
+    public static StanzaTakeoverPlan of(BackupSpec declared, BackupCatalog catalog, Instant now) {
         var sentences = new ArrayList<String>();
         var destroys = new ArrayList<Destruction>();
         var problems = new ArrayList<>(catalog.problem().stream().toList());
@@ -52,7 +52,7 @@ public record StanzaTakeoverPlan(List<String> repositories, List<Destruction> de
         return new StanzaTakeoverPlan(sentences, destroys, problems);
     }
 
-    private static String sentence(Catalog.Repository repository, Instant now) {
+    private static String sentence(BackupCatalog.Repository repository, Instant now) {
         return repository.archives().stream()
                 .flatMap(archive -> archive.wal().stream())
                 .map(SystemArchive.WalRun::lastArchivedAt)

@@ -3,7 +3,7 @@ package io.matriarch.repository.internal;
 import io.matriarch.protocol.internal.backup.BackrestOptions;
 import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.internal.discard.Destruction;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.PitrSource;
 import io.matriarch.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +42,7 @@ record StoredBackups(RepositoryCheck check, int repository, List<RepositoryHosts
     }
 
     private boolean isNewCopy() {
-        var inside = check.declared().settings().inside();
+        var inside = check.declared().settings().databaseSettings();
         return (inside.origin().isPresent() || inside.upstream().isPresent())
                 && check.present().isEmpty()
                 && !location().isEmpty();
@@ -52,9 +52,9 @@ record StoredBackups(RepositoryCheck check, int repository, List<RepositoryHosts
         return BackrestOptions.expires(check.backups())
                 && check.declared()
                         .settings()
-                        .inside()
+                        .databaseSettings()
                         .origin()
-                        .map(Origin::archives)
+                        .map(PitrSource::archives)
                         .orElse(true);
     }
 
@@ -131,7 +131,7 @@ record StoredBackups(RepositoryCheck check, int repository, List<RepositoryHosts
     Optional<String> mirrorNote() {
         var bytes = tried().flatMap(reply -> reply.bytes().stream()).max(Comparator.naturalOrder());
         var members = check.declared().instances().stream()
-                .filter(member -> member.role().mayLead())
+                .filter(member -> member.role().mayBePromoted())
                 .count();
         return bytes.filter(_ -> getsMirror() && check.before().isPresent() && members > 1)
                 .map(size ->

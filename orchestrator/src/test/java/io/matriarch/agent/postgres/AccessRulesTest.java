@@ -2,12 +2,12 @@ package io.matriarch.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.AccessRules.Standing;
+import io.matriarch.agent.postgres.AccessRules.InstanceRole;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessRulesTest {
 
-    private static final Standing PRIMARY = new Standing(DeclaredRole.PRIMARY, false);
+    private static final InstanceRole PRIMARY = new InstanceRole(DeclaredRole.PRIMARY, false);
 
     private static final String[] DECLARED = {
         "pg_hba_rules:",
@@ -57,7 +57,7 @@ class AccessRulesTest {
 
     @Test
     void someHoldWhereTheInstanceIsAReplicaOrServesSlowQueries() {
-        assertThat(lines(new Standing(DeclaredRole.REPLICA, true)))
+        assertThat(lines(new InstanceRole(DeclaredRole.REPLICA, true)))
                 .contains("host all reader 203.0.113.0/24 scram-sha-256", "host all etl 203.0.113.7/32 md5")
                 .noneMatch(line -> line.contains("writer"));
     }
@@ -75,7 +75,7 @@ class AccessRulesTest {
         var rules = Stream.of("primary", "replica", "offline", "delayed", "standby")
                 .map("- { user: %1$s, addr: world, auth: deny, role: %1$s }"::formatted);
         var declared = Stream.concat(Stream.of("pg_hba_rules:"), rules).toArray(String[]::new);
-        assertThat(lines(new Standing(role, offlineQuery), declared))
+        assertThat(lines(new InstanceRole(role, offlineQuery), declared))
                 .filteredOn(line -> line.endsWith("0.0.0.0/0 reject"))
                 .extracting(line -> List.of(line.split(" ", -1)).get(2))
                 .containsExactly(expected.split(" "));
@@ -103,25 +103,25 @@ class AccessRulesTest {
                 .doesNotContain("host all all 10.55.10.0/24 scram-sha-256");
     }
 
-    private static List<String> lines(Standing standing) {
+    private static List<String> lines(InstanceRole standing) {
         return lines(standing, DECLARED);
     }
 
-    private static List<String> lines(Standing standing, String... declared) {
+    private static List<String> lines(InstanceRole standing, String... declared) {
         var own = new NodeAddress("10.1.0.1");
         var spec = Inventories.orders(declared).spec();
         var members = spec.instances().stream().limit(2).map(Member::of).toList();
-        var access = spec.settings().inside().access().orElseThrow();
+        var access = spec.settings().databaseSettings().access().orElseThrow();
         return new AccessRules(
                         own,
                         members,
                         "postgres",
-                        Interior.USUAL_REPLICATOR,
+                        DatabaseSettings.DEFAULT_REPLICATOR,
                         access,
                         standing,
                         List.of(),
                         "scram-sha-256")
-                .hostBased()
+                .hbaText()
                 .lines()
                 .map(line -> line.replaceAll("\\s+", " "))
                 .toList();

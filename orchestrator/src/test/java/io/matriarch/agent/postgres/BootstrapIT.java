@@ -16,7 +16,7 @@ import io.matriarch.protocol.spec.AccessRule;
 import io.matriarch.protocol.spec.AccessSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSpec;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.ListenSpec;
 import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.testing.Roles;
@@ -43,7 +43,7 @@ class BootstrapIT {
     @Test
     void aNewClusterHasTheVersionThatIsThereAndSaysSo() {
         var settings = Inventories.orders("pg_version: 99").spec().settings();
-        try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
 
             var version =
@@ -71,10 +71,10 @@ class BootstrapIT {
                 List.of(new RoleName("dbrole_admin")),
                 Optional.of("it's \\ mine"));
         var database = new DatabaseSpec(new DatabaseName("my app"), Optional.of(OWNER), Optional.empty(), Optional.empty(), Optional.empty(), 20, true, List.of("Inner"), List.of("plpgsql"), Optional.of("the app's"), Optional.empty());
-        var settings = Herd.declared(ClusterSettings.defaults(), 0, List.of(role), List.of(database), new TreeMap<>());
-        try (var herd = Herd.of(1, "", settings, passwords)) {
+        var settings = LocalServers.declared(ClusterSettings.defaults(), 0, List.of(role), List.of(database), new TreeMap<>());
+        try (var herd = LocalServers.of(1, "", settings, passwords)) {
             herd.bootstrap(1);
-            Herd.assertDone(herd.member(1).server().converge());
+            LocalServers.assertDone(herd.member(1).server().converge());
 
             try (var connection = herd.member(1).connect("my app", OWNER.value(), PASSWORD.value());
                     var statement = connection.createStatement()) {
@@ -88,9 +88,9 @@ class BootstrapIT {
 
     @Test
     void aServerWhosePortIsTakenSaysSo() throws IOException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             var server = herd.member(1);
-            Herd.assertDone(server.server().initialize(_ -> {}));
+            LocalServers.assertDone(server.server().initialize(_ -> {}));
             var port = server.settings().cluster().port();
             try (var _ = new ServerSocket(
                     port, 1, InetAddress.ofLiteral(server.settings().address().value()))) {
@@ -100,7 +100,7 @@ class BootstrapIT {
                                 failed -> assertThat(failed.why())
                                         .contains("Address already in use", Integer.toString(port)));
             }
-            Herd.assertDone(server.server().startPrimary());
+            LocalServers.assertDone(server.server().startPrimary());
         }
     }
 
@@ -108,8 +108,8 @@ class BootstrapIT {
     void whenNoClientFindsAPlaceItSaysSoAndCommitsGoOn() throws SQLException {
         var few = new TreeMap<String, String>();
         few.put("max_connections", "10");
-        var settings = Herd.declared(ClusterSettings.defaults(), 0, List.of(), List.of(), few);
-        try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
+        var settings = LocalServers.declared(ClusterSettings.defaults(), 0, List.of(), List.of(), few);
+        try (var herd = LocalServers.of(1, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
             var server = herd.member(1);
             assertThat(server.report().supplies().connections().orElseThrow()).isPositive();
@@ -128,7 +128,7 @@ class BootstrapIT {
 
             assertThat(server.report().isWritable()).isTrue();
             assertThat(server.report().supplies().connections().orElseThrow()).isNotPositive();
-            Herd.assertDone(server.server().commit());
+            LocalServers.assertDone(server.server().commit());
             for (var connection : taken) {
                 connection.close();
             }
@@ -151,20 +151,20 @@ class BootstrapIT {
                 - { name: old, state: absent }
                 """;
         var declared = Inventories.orders(inventory).spec().settings().datedAt(Instant.parse("2100-01-01T00:00:00Z"));
-        try (var herd = Herd.of(1, "", declared, passwords)) {
+        try (var herd = LocalServers.of(1, "", declared, passwords)) {
             var leader = herd.member(1);
-            Herd.assertDone(leader.server().initialize(_ -> {}));
-            Herd.assertDone(leader.server().startPrimary());
-            Herd.awaitState(leader, ServerState.RUNNING);
+            LocalServers.assertDone(leader.server().initialize(_ -> {}));
+            LocalServers.assertDone(leader.server().startPrimary());
+            LocalServers.awaitState(leader, ServerState.RUNNING);
             leader.execute(
                     "CREATE ROLE gone LOGIN",
                     "CREATE DATABASE old OWNER gone",
                     "CREATE DATABASE kept",
                     "ALTER DATABASE kept OWNER TO gone");
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(leader.server().converge());
             var drops = leader.drops(declared);
-            try (var there = leader.connect("old", "postgres", Herd.SUPERUSER_PASSWORD.value())) {
-                Herd.assertDone(leader.apply(declared, drops));
+            try (var there = leader.connect("old", "postgres", LocalServers.SUPERUSER_PASSWORD.value())) {
+                LocalServers.assertDone(leader.apply(declared, drops));
                 assertThat(there.isValid(2))
                         .as("a session in a dropped database")
                         .isFalse();
@@ -197,7 +197,7 @@ class BootstrapIT {
 
             leader.execute("CREATE DATABASE old");
             var before = versions(leader);
-            Herd.assertDone(leader.apply(declared, drops));
+            LocalServers.assertDone(leader.apply(declared, drops));
             assertThat(leader.query("SELECT count(*) FROM pg_database WHERE datname = 'old'"))
                     .as("what was made anew under the name of a dropped one")
                     .isEqualTo("1");
@@ -214,7 +214,7 @@ class BootstrapIT {
                         - { name: form, is_template: true, schemas: [here], extensions: [hstore, ltree] }
                         - { name: copy, template: form, revokeconn: true, extensions: [{ name: ltree, state: absent }] }
                         """).spec().settings();
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>())) {
             herd.bootstrap(1);
             var replicator = herd.member(1).settings().replicationPassword().value();
             try (var connection = herd.member(1).connect("copy", "replicator", replicator);
@@ -236,7 +236,7 @@ class BootstrapIT {
                         pg_default_extensions: [{ name: pg_stat_statements, schema: monitor }]
                         pg_databases: [{ name: shop, encoding: utf-8, schemas: [{ name: till, owner: dbrole_admin }] }]
                         """).spec().settings();
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
             var place = "SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'pg_stat_statements'";
@@ -255,13 +255,13 @@ class BootstrapIT {
         var declared = Inventories.orders("pg_databases: [{ name: shop, encoding: LATIN1, locale: C }]")
                 .spec()
                 .settings();
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var leader = herd.member(1);
             leader.execute("CREATE DATABASE shop");
-            Herd.assertDone(leader.server()
+            LocalServers.assertDone(leader.server()
                     .reconfigure(leader.settings()
-                            .withCluster(Herd.withPort(
+                            .withCluster(LocalServers.withPort(
                                     declared, leader.settings().cluster().port()))));
             assertThat(leader.apply(declared, List.of()))
                     .isInstanceOfSatisfying(
@@ -270,8 +270,8 @@ class BootstrapIT {
         }
     }
 
-    private static String queryIn(Herd.Animal leader, String database, String sql) throws SQLException {
-        try (var connection = leader.connect(database, "postgres", Herd.SUPERUSER_PASSWORD.value());
+    private static String queryIn(LocalServers.Animal leader, String database, String sql) throws SQLException {
+        try (var connection = leader.connect(database, "postgres", LocalServers.SUPERUSER_PASSWORD.value());
                 var statement = connection.createStatement();
                 var row = statement.executeQuery(sql)) {
             row.next();
@@ -284,17 +284,17 @@ class BootstrapIT {
         var declared = Inventories.orders("pg_databases: [{ name: archive, allowconn: false, extensions: [hstore] }]")
                 .spec()
                 .settings();
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(leader.server().converge());
             assertThat(leader.query("SELECT datallowconn FROM pg_database WHERE datname = 'archive'"))
                     .isEqualTo("f");
         }
     }
 
-    private static String versions(Herd.Animal leader) throws SQLException {
-        try (var connection = leader.connect("shop", "postgres", Herd.SUPERUSER_PASSWORD.value());
+    private static String versions(LocalServers.Animal leader) throws SQLException {
+        try (var connection = leader.connect("shop", "postgres", LocalServers.SUPERUSER_PASSWORD.value());
                 var statement = connection.createStatement();
                 var row = statement.executeQuery("""
                         SELECT (SELECT string_agg(xmin::text, ',') FROM pg_default_acl),
@@ -312,16 +312,16 @@ class BootstrapIT {
         passwords.put(OWNER, PASSWORD);
         var stranger = new DatabaseSpec(new DatabaseName("a"), Optional.of(new RoleName("nobody-knows")), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
         var exotic = new DatabaseSpec(new DatabaseName("b"), Optional.of(OWNER), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of("no_such_extension"), Optional.empty(), Optional.empty());
-        var settings = Herd.declared(
+        var settings = LocalServers.declared(
                 ClusterSettings.defaults(),
                 0,
                 List.of(Roles.login(OWNER, 1)),
                 List.of(stranger, exotic),
                 new TreeMap<>());
-        try (var herd = Herd.of(1, "", settings, passwords)) {
-            Herd.assertDone(herd.member(1).server().initialize(_ -> {}));
-            Herd.assertDone(herd.member(1).server().startPrimary());
-            Herd.awaitState(herd.member(1), ServerState.RUNNING);
+        try (var herd = LocalServers.of(1, "", settings, passwords)) {
+            LocalServers.assertDone(herd.member(1).server().initialize(_ -> {}));
+            LocalServers.assertDone(herd.member(1).server().startPrimary());
+            LocalServers.awaitState(herd.member(1), ServerState.RUNNING);
 
             assertThat(herd.member(1).server().converge())
                     .isInstanceOfSatisfying(
@@ -334,7 +334,7 @@ class BootstrapIT {
 
     @Test
     void aRunningPrimaryReportsWhatItIs() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             assertThat(herd.member(1).report().state()).isEqualTo(ServerState.ABSENT);
             assertThat(herd.member(1).server().inspect()).isEqualTo(new DataDirectory.Absent());
             herd.bootstrap(1);
@@ -355,10 +355,10 @@ class BootstrapIT {
 
     @Test
     void nobodyIsTheSuperuserFromElsewhere() {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             herd.bootstrap(1);
             assertThatThrownBy(
-                            () -> herd.member(1).connectFrom("127.0.0.77", "postgres", Herd.SUPERUSER_PASSWORD.value()))
+                            () -> herd.member(1).connectFrom("127.0.0.77", "postgres", LocalServers.SUPERUSER_PASSWORD.value()))
                     .hasMessageContaining("pg_hba.conf rejects");
         }
     }
@@ -377,7 +377,7 @@ class BootstrapIT {
                         "- { order: 3, rules: ['host all other samenet pam pamservice=none', 'local all all ident'] }")
                 .spec()
                 .settings();
-        try (var herd = Herd.of(1, "", declared, passwords)) {
+        try (var herd = LocalServers.of(1, "", declared, passwords)) {
             herd.bootstrap(1);
             var leader = herd.member(1);
             leader.connectFrom("127.0.0.78", app.value(), PASSWORD.value()).close();
@@ -390,19 +390,19 @@ class BootstrapIT {
                     "",
                     AccessRule.Scope.EVERYWHERE,
                     List.of(new AccessRule.Line("host", "all", "app", Optional.of("127.0.0.78/32"), "nonsense")));
-            var inside = new Interior(
+            var inside = new DatabaseSettings(
                     List.of(), List.of(), Optional.of(new AccessSpec(List.of(wrong), true)), Optional.empty());
             var server = leader.server();
-            Herd.assertDone(server.reconfigure(
+            LocalServers.assertDone(server.reconfigure(
                     leader.settings().withCluster(leader.settings().cluster().withInterior(inside))));
             assertThat(server.converge())
                     .isInstanceOfSatisfying(
                             Outcome.Failed.class,
                             failed -> assertThat(failed.why()).contains("nonsense"));
             leader.connectFrom("127.0.0.11", app.value(), PASSWORD.value()).close();
-            Herd.assertDone(server.stop(Herd.LIMIT));
-            Herd.assertDone(server.reconfigure(leader.settings()));
-            Herd.assertDone(server.startPrimary());
+            LocalServers.assertDone(server.stop(LocalServers.LIMIT));
+            LocalServers.assertDone(server.reconfigure(leader.settings()));
+            LocalServers.assertDone(server.startPrimary());
         }
     }
 
@@ -413,8 +413,8 @@ class BootstrapIT {
         parameters.put("log_line_prefix", "it's \\%p ");
         parameters.put("wal_level", "minimal");
         parameters.put("listen_addresses", "*");
-        var settings = Herd.declared(ClusterSettings.defaults(), 0, List.of(), List.of(), parameters);
-        try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
+        var settings = LocalServers.declared(ClusterSettings.defaults(), 0, List.of(), List.of(), parameters);
+        try (var herd = LocalServers.of(1, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
             assertThat(herd.member(1).query("SHOW work_mem")).isEqualTo("7MB");
             assertThat(herd.member(1).query("SHOW log_line_prefix")).isEqualTo("it's \\%p ");
@@ -427,8 +427,8 @@ class BootstrapIT {
     void itListensWhereThatIsDeclaredAndWhereItsAgentAndTheOthersReachIt() throws IOException {
         var defaults = ClusterSettings.defaults();
         var settings = defaults.withPeriphery(
-                defaults.around().withListen(Optional.of(new ListenSpec(List.of("${lo}", "${vip}", "${ip}")))));
-        try (var herd = Herd.of(2, "", settings, new TreeMap<>())) {
+                defaults.sidecars().withListen(Optional.of(new ListenSpec(List.of("${lo}", "${vip}", "${ip}")))));
+        try (var herd = LocalServers.of(2, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
             herd.join(2, 1);
             assertThat(herd.member(1).query("SHOW listen_addresses")).isEqualTo("127.0.0.11, 127.0.0.1");
@@ -449,7 +449,7 @@ class BootstrapIT {
                         "pg_libs: 'nosuchlib, auto_explain'")
                 .spec()
                 .settings();
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>())) {
             herd.bootstrap(1);
             var leader = herd.member(1);
             assertThat(leader.query("SHOW shared_preload_libraries")).isEqualTo("auto_explain");
@@ -465,7 +465,7 @@ class BootstrapIT {
     @Test
     void aLongPathGetsAShortSocketDirectory() {
         var deep = "d".repeat(60) + "/" + "e".repeat(60);
-        try (var herd = Herd.of(1, deep, ClusterSettings.defaults(), new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, deep, ClusterSettings.defaults(), new TreeMap<>())) {
             herd.bootstrap(1);
             assertThat(herd.member(1).query("SHOW unix_socket_directories")).startsWith("/tmp/matriarch-");
         }
@@ -488,7 +488,7 @@ class BootstrapIT {
                 List.of(),
                 List.of(),
                 List.of());
-        try (var herd = Herd.of(1, "", settings, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", settings, new TreeMap<>())) {
             herd.bootstrap(1);
             assertThat(herd.member(1).query("SELECT DISTINCT datcollate FROM pg_database"))
                     .isEqualTo("C");
@@ -497,13 +497,13 @@ class BootstrapIT {
 
     @Test
     void passwordsAreInNoLogAndNoWorldReadableFile() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("ALTER SYSTEM SET log_statement = 'all'", "SELECT pg_reload_conf()");
-            Herd.assertDone(herd.member(1).server().converge());
+            LocalServers.assertDone(herd.member(1).server().converge());
             for (var seq = 1; seq <= 2; seq++) {
                 var member = herd.member(seq);
                 // A server that runs makes files and takes them away while they are read.
-                Herd.assertDone(member.server().kill());
+                LocalServers.assertDone(member.server().kill());
                 assertThat(member.log()).doesNotContain("s3cret");
                 try (var files = Files.walk(member.home().directory())) {
                     for (var file : files.filter(Files::isRegularFile).toList()) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.inventory.Inventories;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
@@ -30,21 +30,21 @@ class CatalogOrdersIT {
             var first = herd.member(1);
             var second = herd.member(2);
             herd.join(2, 1);
-            Herd.assertDone(first.apply());
+            LocalServers.assertDone(first.apply());
             first.execute("ALTER ROLE app NOLOGIN PASSWORD 'new'", "ALTER DATABASE shop RENAME TO shop_2025");
             var locked = first.query(ROLE);
 
-            Herd.assertDone(first.server().reconfigure(first.settings()));
-            Herd.assertDone(first.server().converge());
+            LocalServers.assertDone(first.server().reconfigure(first.settings()));
+            LocalServers.assertDone(first.server().converge());
             try (var restarted = first.afterAgentRestart()) {
                 restarted.adopt();
-                Herd.assertDone(restarted.converge());
+                LocalServers.assertDone(restarted.converge());
             }
             first.execute("ALTER ROLE replicator CONNECTION LIMIT 7");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(first.server().kill());
-            Herd.assertDone(second.server().promote(Herd.LIMIT));
-            Herd.assertDone(second.server().converge());
+            LocalServers.assertDone(first.server().kill());
+            LocalServers.assertDone(second.server().promote(LocalServers.LIMIT));
+            LocalServers.assertDone(second.server().converge());
             second.server().checkCatalog();
 
             assertThat(second.query(ROLE)).isEqualTo(locked);
@@ -55,7 +55,7 @@ class CatalogOrdersIT {
                     .satisfies(repair ->
                             assertThat(repair.statements().getFirst()).startsWith("ALTER ROLE \"replicator\" LOGIN"));
 
-            Herd.assertDone(second.apply());
+            LocalServers.assertDone(second.apply());
             assertThat(second.query(ROLE)).startsWith("t");
             assertThat(second.query(DATABASES)).isEqualTo("shop shop_2025");
             assertThat(report(second).differences()).isEmpty();
@@ -84,7 +84,7 @@ class CatalogOrdersIT {
             assertThat(planned).hasSize(5);
             primary.execute("ALTER ROLE moved RENAME TO elsewhere", "CREATE ROLE moved");
 
-            Herd.assertDone(primary.apply(declared, planned));
+            LocalServers.assertDone(primary.apply(declared, planned));
             assertThat(primary.drops(declared)).extracting(CatalogObject::name).containsExactly("moved");
             assertThat(primary.query("SELECT 'elsewhere'::regrole")).isEqualTo("elsewhere");
             assertThat(progress(primary).dropped())
@@ -93,10 +93,10 @@ class CatalogOrdersIT {
 
             // As for the successor of a primary that was lost before the journal heard of its drops.
             create.run();
-            Herd.assertDone(primary.apply(declared, planned));
+            LocalServers.assertDone(primary.apply(declared, planned));
             assertThat(progress(primary).dropped()).hasSize(4);
             assertThat(progress(primary).rest().hasWork()).isFalse();
-            Herd.assertDone(primary.apply());
+            LocalServers.assertDone(primary.apply());
             assertThat(primary.drops(declared)).hasSize(5);
             primary.server().checkCatalog();
             assertThat(report(primary).differences()).contains("database old (declared absent)");
@@ -107,7 +107,7 @@ class CatalogOrdersIT {
     void onlyWhatHasFailedIsTriedAgainAlsoByAnotherAgent() {
         try (var herd = herd(1, "pg_users: [{ name: app }]")) {
             var primary = herd.member(1);
-            var declared = Herd.withPort(
+            var declared = LocalServers.withPort(
                     Inventories.orders(
                                     "pg_users: [{ name: app, roles: [pg_never] }]",
                                     "pg_databases: [{ name: shop, tablespace: later, schemas: [till] }, { name: other }]")
@@ -115,7 +115,7 @@ class CatalogOrdersIT {
                             .settings(),
                     primary.settings().cluster().port());
             var settings = primary.settings().withCluster(declared);
-            Herd.assertDone(primary.server().reconfigure(settings));
+            LocalServers.assertDone(primary.server().reconfigure(settings));
             assertThat(primary.apply(declared, List.of())).isInstanceOf(Outcome.Failed.class);
             var rest = progress(primary).rest();
 
@@ -126,8 +126,8 @@ class CatalogOrdersIT {
             primary.execute("SET allow_in_place_tablespaces = on", "CREATE TABLESPACE later LOCATION ''");
             try (var restarted = primary.afterAgentRestart()) {
                 restarted.adopt();
-                Herd.assertDone(restarted.reconfigure(settings));
-                restarted.order(new ToAgent.ChangeCatalog(rest, declared.contentsMark()));
+                LocalServers.assertDone(restarted.reconfigure(settings));
+                restarted.order(new ToAgent.ChangeCatalog(rest, declared.databaseObjectsDigest()));
                 assertThat(restarted.converge())
                         .isEqualTo(new Outcome.Failed("role app: ERROR: role \"pg_never\" does not exist"));
             }
@@ -149,8 +149,8 @@ class CatalogOrdersIT {
             var order = CatalogOrder.opened(Instant.now(), CatalogOrder.Cause.RESTORE, List.of());
             primary.server()
                     .order(new ToAgent.ChangeCatalog(
-                            order, primary.settings().cluster().contentsMark()));
-            Herd.assertDone(primary.server().converge());
+                            order, primary.settings().cluster().databaseObjectsDigest()));
+            LocalServers.assertDone(primary.server().converge());
 
             primary.connect("postgres", "app", "today").close();
             assertThat(progress(primary).changes()).containsExactly("role app: ALTER ROLE \"app\" PASSWORD ...");
@@ -163,7 +163,7 @@ class CatalogOrdersIT {
             var primary = herd.member(1);
             primary.execute("ALTER ROLE app NOLOGIN");
 
-            Herd.assertDone(primary.apply(ClusterSettings.defaults(), List.of()));
+            LocalServers.assertDone(primary.apply(ClusterSettings.defaults(), List.of()));
 
             assertThat(primary.query(ROLE)).startsWith("f");
         }
@@ -175,7 +175,7 @@ class CatalogOrdersIT {
             var primary = herd.member(1);
             var declared = primary.settings().cluster();
             primary.executeIn("shop", "CREATE ROLE gone", "CREATE TABLE t ()", "ALTER TABLE t OWNER TO gone");
-            try (var user = primary.connect("shop", "postgres", Herd.SUPERUSER_PASSWORD.value())) {
+            try (var user = primary.connect("shop", "postgres", LocalServers.SUPERUSER_PASSWORD.value())) {
                 Sql.values(user, "BEGIN; TABLE t");
                 assertThat(primary.apply(declared, primary.drops(declared)))
                         .isEqualTo(new Outcome.Failed("role gone: a statement in database shop timed out waiting"
@@ -190,14 +190,14 @@ class CatalogOrdersIT {
                         .isEqualTo("0");
                 Sql.values(user, "ROLLBACK");
             }
-            Herd.assertDone(primary.server().converge());
+            LocalServers.assertDone(primary.server().converge());
             assertThat(primary.drops(declared)).isEmpty();
         }
     }
 
-    private static Herd herd(int size, String... variables) {
+    private static LocalServers herd(int size, String... variables) {
         var declared = Inventories.orders(variables);
-        var herd = Herd.of(size, "", declared.spec().settings(), declared.passwords());
+        var herd = LocalServers.of(size, "", declared.spec().settings(), declared.passwords());
         try {
             herd.bootstrap(1);
             return herd;
@@ -207,15 +207,15 @@ class CatalogOrdersIT {
         }
     }
 
-    private static CatalogReport report(Herd.Animal primary) {
+    private static CatalogReport report(LocalServers.Animal primary) {
         return primary.report()
                 .parameters()
                 .flatMap(ParameterReport::contents)
-                .flatMap(ContentsReport::catalog)
+                .flatMap(DatabaseObjectsReport::catalog)
                 .orElse(CatalogReport.NONE);
     }
 
-    private static CatalogReport.Progress progress(Herd.Animal primary) {
+    private static CatalogReport.Progress progress(LocalServers.Animal primary) {
         return report(primary).progress().orElseThrow();
     }
 }

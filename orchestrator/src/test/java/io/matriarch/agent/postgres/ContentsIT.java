@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.inventory.Inventories;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -27,7 +27,7 @@ class ContentsIT {
                         - { name: shop, tablespace: fast disk, strategy: file_copy }
                         - { name: archive, tablespace: fast disk }
                         """).spec().settings();
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>())) {
             var leader = running(herd);
             leader.execute(
                     "SET allow_in_place_tablespaces = on",
@@ -47,19 +47,19 @@ class ContentsIT {
     void whatAMembershipIsGoodForFollowsWhatIsDeclared() {
         var generous = memberships("admin: true, set: true, inherit: true");
         var strict = memberships("admin: false, set: false, inherit: false");
-        try (var herd = Herd.of(1, "", generous, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", generous, new TreeMap<>())) {
             var leader = running(herd);
             for (var declared : List.of(generous, strict, generous)) {
                 var port = leader.settings().cluster().port();
-                Herd.assertDone(
-                        leader.server().reconfigure(leader.settings().withCluster(Herd.withPort(declared, port))));
+                LocalServers.assertDone(
+                        leader.server().reconfigure(leader.settings().withCluster(LocalServers.withPort(declared, port))));
                 var outcome = leader.apply(declared, List.of());
 
                 assertThat(leader.query("SELECT admin_option FROM pg_auth_members WHERE member = 'app'::regrole"))
                         .isEqualTo(declared.equals(generous) ? "t" : "f");
                 var knowsOptions = leader.report().version().orElseThrow() >= OPTIONS_SINCE * 10_000;
                 if (declared.equals(generous) || knowsOptions) {
-                    Herd.assertDone(outcome);
+                    LocalServers.assertDone(outcome);
                 } else {
                     assertThat(shortfalls(leader))
                             .containsExactly(
@@ -87,9 +87,9 @@ class ContentsIT {
                         - { name: asker, password: asker, pgbouncer: true }
                         - { name: reader, password: reader, pgbouncer: true, roles: [ dbrole_readonly ] }
                         """);
-        try (var herd = Herd.of(1, "", declared.spec().settings(), declared.passwords())) {
+        try (var herd = LocalServers.of(1, "", declared.spec().settings(), declared.passwords())) {
             var leader = running(herd);
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(leader.server().converge());
             leader.execute("CREATE ROLE guest LOGIN PASSWORD 'g'");
 
             assertThat(passwordsOf(leader, "shop", "asker", "guest")).startsWith("SCRAM-SHA-256");
@@ -100,7 +100,7 @@ class ContentsIT {
     }
 
     /** What {@code who} is told of {@code whom}; empty when nothing. */
-    private static String passwordsOf(Herd.Animal server, String database, String who, String whom) {
+    private static String passwordsOf(LocalServers.Animal server, String database, String who, String whom) {
         try (var connection = server.connect(database, who, who);
                 var statement = connection.createStatement();
                 var row = statement.executeQuery(PasswordLookup.QUERY.replace("$1", "'" + whom + "'"))) {
@@ -112,7 +112,7 @@ class ContentsIT {
 
     @Test
     void aNewDatabaseBeginsWithItsBaselineAsAWholeAndOnce() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             var leader = running(herd);
             leader.execute("CREATE DATABASE old");
             var broken =
@@ -125,8 +125,8 @@ class ContentsIT {
                     .isEqualTo("0");
 
             var whole = broken.replace("/ 0", "/ 1");
-            Herd.assertDone(begin(leader, whole));
-            Herd.assertDone(begin(leader, whole));
+            LocalServers.assertDone(begin(leader, whole));
+            LocalServers.assertDone(begin(leader, whole));
             assertThat(leader.query("SELECT count(*) FROM pg_roles WHERE rolname = 'clerk'"))
                     .isEqualTo("1");
             assertThat(leader.log()).doesNotContain("hush");
@@ -142,11 +142,11 @@ class ContentsIT {
                         - { name: hurried, parameters: { statement_timeout: 1, lock_timeout: 1 }, extensions: [ citext ] }
                         - { name: shop, parameters: { search_path: 'till, public' }, schemas: [ till ], extensions: [ citext ] }
                         """).spec().settings();
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>())) {
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>())) {
             var leader = running(herd);
 
-            Herd.assertDone(leader.server().converge());
-            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
+            LocalServers.assertDone(leader.server().converge());
+            assertThat(leader.server().drift(LocalServers.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
             leader.executeIn("later", "SELECT 'a'::public.citext");
             leader.executeIn("shop", "SELECT 'a'::public.citext");
         }
@@ -160,9 +160,9 @@ class ContentsIT {
                 pg_databases: [{ name: shop, owner: app, pool_auth_user: app%s }]
                 """;
         var declared = Inventories.orders(inventory.formatted(""));
-        try (var herd = Herd.of(1, "", declared.spec().settings(), declared.passwords())) {
+        try (var herd = LocalServers.of(1, "", declared.spec().settings(), declared.passwords())) {
             var leader = running(herd);
-            Herd.assertDone(leader.server().converge());
+            LocalServers.assertDone(leader.server().converge());
             leader.executeIn("shop", """
                     SET ROLE app;
                     CREATE FUNCTION public.same(oid, oid) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RAISE $$planted$$; END';
@@ -171,14 +171,14 @@ class ContentsIT {
                     CREATE OPERATOR public.|| (LEFTARG = text, RIGHTARG = text, FUNCTION = public.joined);
                     ALTER DATABASE shop SET search_path = public, pg_catalog""");
 
-            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
+            assertThat(leader.server().drift(LocalServers.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
 
             var extended = Inventories.orders(inventory.formatted(", schemas: [ till ], extensions: [ citext ]"))
                     .spec()
                     .settings();
             var port = leader.settings().cluster().port();
-            Herd.assertDone(leader.server().reconfigure(leader.settings().withCluster(Herd.withPort(extended, port))));
-            Herd.assertDone(leader.apply(extended, List.of()));
+            LocalServers.assertDone(leader.server().reconfigure(leader.settings().withCluster(LocalServers.withPort(extended, port))));
+            LocalServers.assertDone(leader.apply(extended, List.of()));
             leader.executeIn("shop", "SELECT 'a'::public.citext");
             assertThat(leader.log()).doesNotContain("ERROR:  planted");
         }
@@ -186,22 +186,22 @@ class ContentsIT {
 
     @Test
     void aBaselineHasTheSearchPathOfItsDatabase() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             var leader = running(herd);
-            Herd.assertDone(begin(leader, "CREATE TABLE unqualified ()"));
+            LocalServers.assertDone(begin(leader, "CREATE TABLE unqualified ()"));
             leader.executeIn("shop", "TABLE public.unqualified");
         }
     }
 
     @Test
     void aNewLeaderHasYetToSeeToRolesAndDatabases() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var next = herd.member(2);
-            Herd.assertDone(next.server().converge());
+            LocalServers.assertDone(next.server().converge());
             assertThat(next.report().parameters().orElseThrow().contents()).isPresent();
 
-            Herd.assertDone(herd.member(1).server().kill());
-            Herd.assertDone(next.server().promote(Herd.LIMIT));
+            LocalServers.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(next.server().promote(LocalServers.LIMIT));
 
             assertThat(next.report().parameters().orElseThrow().contents()).isEmpty();
         }
@@ -221,11 +221,11 @@ class ContentsIT {
                         - { name: app, password: 'hush\\app', pgbouncer: true, roles: [ dbrole_admin ], comment: "o'app",
                             parameters: { search_path: 'till,public', statement_timeout: 5min } }
                         """);
-        try (var herd = Herd.of(2, "", declared.spec().settings(), declared.passwords())) {
+        try (var herd = LocalServers.of(2, "", declared.spec().settings(), declared.passwords())) {
             var leader = running(herd);
-            assertThat(leader.server().drift(Herd.LIMIT, List.of()).problem()).contains("roles and databases are being applied");
-            Herd.assertDone(leader.server().converge());
-            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
+            assertThat(leader.server().drift(LocalServers.LIMIT, List.of()).problem()).contains("roles and databases are being applied");
+            LocalServers.assertDone(leader.server().converge());
+            assertThat(leader.server().drift(LocalServers.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
 
             leader.execute(
                     "DROP ROLE clerk",
@@ -235,7 +235,7 @@ class ContentsIT {
                     "SELECT pg_drop_replication_slot('pg_herd_2')");
             leader.executeIn("shop", "DROP EXTENSION hstore", "DROP FUNCTION matriarch.password_of(text)");
 
-            var drift = leader.server().drift(Herd.LIMIT, List.of());
+            var drift = leader.server().drift(LocalServers.LIMIT, List.of());
             assertThat(drift.problem()).isEmpty();
             assertThat(drift.differences().stream().map(what -> what.substring(0, what.indexOf(':'))))
                     .containsExactly(
@@ -252,23 +252,23 @@ class ContentsIT {
                             && what.endsWith(", ALTER ROLE \"app\" PASSWORD ..."))
                     .noneMatch(what -> what.contains("SCRAM") || what.contains("hush") || what.contains("'"));
 
-            Herd.assertDone(leader.apply());
-            assertThat(leader.server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
+            LocalServers.assertDone(leader.apply());
+            assertThat(leader.server().drift(LocalServers.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
             assertThat(leader.query("SELECT rolcreaterole FROM pg_roles WHERE rolname = 'app'"))
                     .isEqualTo("f");
         }
     }
 
-    private static Outcome begin(Herd.Animal server, String baseline) {
+    private static Outcome begin(LocalServers.Animal server, String baseline) {
         var declared = Inventories.orders(
                 Map.of("some.sql", baseline),
                 "pg_databases: [{ name: old, baseline: some.sql }, { name: shop, schemas: [till], baseline: some.sql }]");
         var own = server.settings();
-        Herd.assertDone(server.server()
+        LocalServers.assertDone(server.server()
                 .reconfigure(new ServerSettings(
                         own.instance(),
                         own.address(),
-                        Herd.withPort(declared.spec().settings(), own.cluster().port()),
+                        LocalServers.withPort(declared.spec().settings(), own.cluster().port()),
                         own.members(),
                         own.postgresPassword(),
                         own.replicationPassword(),
@@ -285,15 +285,15 @@ class ContentsIT {
                 .settings();
     }
 
-    private static Herd.Animal running(Herd herd) {
+    private static LocalServers.Animal running(LocalServers herd) {
         var leader = herd.member(1);
-        Herd.assertDone(leader.server().initialize(_ -> {}));
-        Herd.assertDone(leader.server().startPrimary());
-        Herd.awaitState(leader, ServerState.RUNNING);
+        LocalServers.assertDone(leader.server().initialize(_ -> {}));
+        LocalServers.assertDone(leader.server().startPrimary());
+        LocalServers.awaitState(leader, ServerState.RUNNING);
         return leader;
     }
 
-    private static List<Shortfall> shortfalls(Herd.Animal server) {
+    private static List<Shortfall> shortfalls(LocalServers.Animal server) {
         return server.report()
                 .parameters()
                 .orElseThrow()

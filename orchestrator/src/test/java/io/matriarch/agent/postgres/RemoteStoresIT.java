@@ -56,8 +56,8 @@ final class RemoteStoresIT {
     @Test
     void cifsNeedsNoLinks() throws Exception {
         try (var cluster =
-                BackedUpHerd.of(stores, repository("type: cifs, bundle: y, path: " + stores.directory + "/share"))) {
-            Herd.assertDone(cluster.backup(BackupType.FULL));
+                BackedUpServers.of(stores, repository("type: cifs, bundle: y, path: " + stores.directory + "/share"))) {
+            LocalServers.assertDone(cluster.backup(BackupType.FULL));
             assertThat(stores.sh("ls share/backup/pg-herd"))
                     .contains("backup.info")
                     .doesNotContain("latest");
@@ -81,9 +81,9 @@ final class RemoteStoresIT {
     @Test
     void aPlanNamesTheBackupsThatPgBackRestThenExpires() throws Exception {
         var path = "path: " + stores.directory + "/kept";
-        try (var cluster = BackedUpHerd.of(stores, repository(path))) {
+        try (var cluster = BackedUpServers.of(stores, repository(path))) {
             for (var type : List.of(BackupType.FULL, BackupType.INCR, BackupType.FULL, BackupType.FULL)) {
-                Herd.assertDone(cluster.backup(type));
+                LocalServers.assertDone(cluster.backup(type));
             }
             var before = cluster.backups(1).findValuesAsText("label");
 
@@ -106,11 +106,11 @@ final class RemoteStoresIT {
         assertThat(refusal(declared.replace(StoreServers.SECRET, "d3Jvbmcta2V5")))
                 .contains(denial)
                 .doesNotContain("d3Jvbmcta2V5");
-        try (var cluster = BackedUpHerd.of(stores, declared)) {
+        try (var cluster = BackedUpServers.of(stores, declared)) {
             cluster.primary().execute("INSERT INTO t SELECT generate_series(1, 200000)", "VACUUM FREEZE t");
-            Herd.assertDone(cluster.backup(BackupType.FULL));
+            LocalServers.assertDone(cluster.backup(BackupType.FULL));
             cluster.commitAndSwitch();
-            Herd.assertDone(cluster.backup(BackupType.INCR));
+            LocalServers.assertDone(cluster.backup(BackupType.INCR));
             cluster.awaitArchived(1, cluster.commitAndSwitch());
 
             var incremental = cluster.backups(1).path(1);
@@ -145,10 +145,10 @@ final class RemoteStoresIT {
         var declared = Inventories.orders(variable);
         var check = new RepositoryCheck(
                 declared.spec(),
-                declared.spec().settings().around().backups().orElseThrow(),
+                declared.spec().settings().sidecars().backups().orElseThrow(),
                 declared.backupSecrets(),
                 Optional.empty(),
                 List.of());
-        return new LocalRepositoryHosts(Herd.account(), stores.directory).judge(check);
+        return new LocalRepositoryHosts(LocalServers.account(), stores.directory).judge(check);
     }
 }

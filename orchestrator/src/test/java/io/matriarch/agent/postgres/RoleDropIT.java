@@ -14,7 +14,7 @@ class RoleDropIT {
     void whatADroppedRoleOwnsGainsNoRights() {
         var declared = Inventories.orders(
                 "pg_users: [{ name: former, state: absent }, { name: idle, state: absent }, { name: limited, state: absent }]");
-        try (var herd = Herd.of(1, "", declared.spec().settings(), declared.passwords())) {
+        try (var herd = LocalServers.of(1, "", declared.spec().settings(), declared.passwords())) {
             herd.bootstrap(1);
             var primary = herd.member(1);
             var settings = primary.settings().cluster();
@@ -55,7 +55,7 @@ class RoleDropIT {
             assertThat(primary.server().converge().toString()).contains(heir, "has rights or members");
 
             primary.execute("DROP ROLE " + heir);
-            Herd.assertDone(primary.server().converge());
+            LocalServers.assertDone(primary.server().converge());
             assertThat(primary.drops(settings)).isEmpty();
             assertThat(primary.query(HEIRS)).isEqualTo("dropped_former");
         }

@@ -29,7 +29,7 @@ final class StandbyStoresIT {
 
     @Test
     void copiesASoundStandbyAndSaysWhyItCopiesThePrimaryInstead() throws Exception {
-        try (var cluster = BackedUpHerd.of(
+        try (var cluster = BackedUpServers.of(
                 stores,
                 "pgbackrest_repo: { local: { block: y } }",
                 "pgbackrest_backup_standby: true",
@@ -41,7 +41,7 @@ final class StandbyStoresIT {
             cluster.herd().join(2, 1);
             var foreign = serve(standby, "another cluster's");
             assertThat(annotations(cluster)).contains("\"instance\":\"pg-herd-1\"", "certificate");
-            assertThat(foreign.destroyForcibly().waitFor(Herd.LIMIT)).isTrue();
+            assertThat(foreign.destroyForcibly().waitFor(LocalServers.LIMIT)).isTrue();
 
             serve(standby, "ours");
             var damage = Files.createFile(standby.home().directory().resolve("page-damage"));
@@ -57,16 +57,16 @@ final class StandbyStoresIT {
         }
     }
 
-    private static String annotations(BackedUpHerd cluster) throws IOException {
-        Herd.assertDone(cluster.backup(BackupType.INCR));
+    private static String annotations(BackedUpServers cluster) throws IOException {
+        LocalServers.assertDone(cluster.backup(BackupType.INCR));
         var all = cluster.backups(1);
         return all.path(all.size() - 1).path("annotation").toString();
     }
 
-    private Process serve(Herd.Animal member, String secret) throws IOException {
+    private Process serve(LocalServers.Animal member, String secret) throws IOException {
         var settings = member.settings();
         var directory = member.home().directory().resolve(BackrestServer.NAME);
-        var files = new ServerFiles(Herd.account());
+        var files = new ServerFiles(LocalServers.account());
         files.directory(directory);
         for (var file : BackrestServer.files(
                         member.home().directory(),
@@ -75,7 +75,7 @@ final class StandbyStoresIT {
                         port,
                         List.of(new Secret(secret)))
                 .entrySet()) {
-            files.configure(directory.resolve(file.getKey()), file.getValue());
+            files.updateWithoutSync(directory.resolve(file.getKey()), file.getValue());
         }
         return stores.start(
                 new InetSocketAddress(InetAddress.ofLiteral(settings.address().value()), port),

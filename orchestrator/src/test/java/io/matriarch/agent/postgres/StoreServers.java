@@ -35,7 +35,7 @@ public final class StoreServers implements AutoCloseable {
     private final List<Process> servers = new ArrayList<>();
 
     public StoreServers() throws IOException {
-        Herd.account().own(directory);
+        LocalServers.account().own(directory);
         sh(
                 "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout private.key -out public.crt");
     }
@@ -59,7 +59,7 @@ public final class StoreServers implements AutoCloseable {
         var signed = "--aws-sigv4 aws:amz:us-east-1:s3 -u backup:%s -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD'"
                 .formatted(SECRET);
         // It listens before it has formatted its directory.
-        Eventually.asserting(Herd.LIMIT, () -> put(signed, port, "pgsql"));
+        Eventually.asserting(LocalServers.LIMIT, () -> put(signed, port, "pgsql"));
         return "type: s3, s3_endpoint: localhost, s3_region: us-east-1, s3_bucket: pgsql, s3_uri_style: path, s3_key: backup, s3_key_secret: '%s', %s"
                 .formatted(SECRET, https(port));
     }
@@ -119,7 +119,7 @@ public final class StoreServers implements AutoCloseable {
                 "-oPasswordAuthentication=no",
                 "-oSubsystem=sftp internal-sftp");
         return "type: sftp, sftp_host: 127.0.0.1, sftp_host_port: %2$d, sftp_host_user: %3$s, sftp_private_key_file: %1$s/id, sftp_private_key_passphrase: '%4$s', sftp_known_host: [%1$s/known], path: %1$s/sftp"
-                .formatted(directory, port, Herd.account().name(), SECRET);
+                .formatted(directory, port, LocalServers.account().name(), SECRET);
     }
 
     private String https(int port) {
@@ -142,7 +142,7 @@ public final class StoreServers implements AutoCloseable {
     /** Returns when it listens. */
     Process start(InetSocketAddress address, Path in, List<String> words) throws IOException {
         var log = directory.resolve(servers.size() + ".log").toFile();
-        servers.add(new ProcessBuilder(Herd.account().command(words))
+        servers.add(new ProcessBuilder(LocalServers.account().command(words))
                 .directory(in.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log)
@@ -166,8 +166,8 @@ public final class StoreServers implements AutoCloseable {
     }
 
     String run(List<String> words) {
-        var ran = new ProgramRunner(Herd.account(), directory).run(words, Herd.LIMIT);
-        if (ran instanceof ProgramRunner.Ran.Exited exited && exited.succeeded()) {
+        var ran = new ProgramRunner(LocalServers.account(), directory).run(words, LocalServers.LIMIT);
+        if (ran instanceof ProgramRunner.Result.Exited exited && exited.succeeded()) {
             return exited.output();
         }
         throw new AssertionError(words + ": " + ran);
@@ -179,6 +179,6 @@ public final class StoreServers implements AutoCloseable {
             server.descendants().forEach(ProcessHandle::destroyForcibly);
             server.destroyForcibly().onExit().orTimeout(30, TimeUnit.SECONDS).join();
         }
-        new ServerFiles(Herd.account()).deleteTree(directory);
+        new ServerFiles(LocalServers.account()).deleteTree(directory);
     }
 }

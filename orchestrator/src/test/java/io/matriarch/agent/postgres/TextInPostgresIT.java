@@ -44,11 +44,11 @@ import net.jqwik.api.lifecycle.BeforeContainer;
 final class TextInPostgresIT {
 
     @SuppressWarnings("NullAway.Init") // start sets it
-    private static Herd herd;
+    private static LocalServers herd;
 
     @BeforeContainer
     static void start() {
-        herd = Herd.streaming(1);
+        herd = LocalServers.streaming(1);
         // Thousands of commits, of which none has to last.
         server().execute("ALTER ROLE postgres SET synchronous_commit = off");
     }
@@ -175,8 +175,8 @@ final class TextInPostgresIT {
         var directory = server().home().directory();
         for (var password : joined(pieces)) {
             var settings = withReplicationPassword(password);
-            Herd.assertDone(server().server().reconfigure(settings));
-            Herd.assertDone(server().server().converge());
+            LocalServers.assertDone(server().server().reconfigure(settings));
+            LocalServers.assertDone(server().server().converge());
             var script = assignment(
                     "PGPASSFILE", server().home().secrets().resolve("pgpass").toString());
             assertThat(sh(directory, script + psql("user=replicator"))).isEqualTo("replicator\n");
@@ -184,7 +184,7 @@ final class TextInPostgresIT {
         var name = all.stream().filter(text -> text.matches("[ -~]")).collect(Collectors.joining());
         assertThat(sh(
                         directory,
-                        assignment("PGPASSWORD", Herd.SUPERUSER_PASSWORD.value())
+                        assignment("PGPASSWORD", LocalServers.SUPERUSER_PASSWORD.value())
                                 + psql(
                                         "user=postgres application_name=" + Quoting.connectionValue(name),
                                         "SHOW application_name")))
@@ -277,17 +277,17 @@ final class TextInPostgresIT {
         var file = server().home().data().resolve("pg_hba.conf");
         // The view reads the file, so the server need not load it.
         var plain = settings.withCluster(Inventories.orders().spec().settings());
-        Files.writeString(file, AccessRules.of(plain, "postgres", true).hostBased());
+        Files.writeString(file, AccessRules.of(plain, "postgres", true).hbaText());
         var own = column("SELECT type FROM pg_hba_file_rules").size();
-        Files.writeString(file, AccessRules.of(settings, "postgres", true).hostBased());
+        Files.writeString(file, AccessRules.of(settings, "postgres", true).hbaText());
         assertThat(column("SELECT error FROM pg_hba_file_rules WHERE error IS NOT NULL"))
                 .isEmpty();
         assertThat(column("SELECT type FROM pg_hba_file_rules")).hasSize(own + taken.size());
         Files.writeString(
-                file, AccessRules.of(settings, "postgres", true).closed().hostBased());
+                file, AccessRules.of(settings, "postgres", true).closed().hbaText());
         assertThat(column("SELECT type FROM pg_hba_file_rules WHERE error IS NULL"))
                 .hasSize(own + taken.size());
-        Files.writeString(file, AccessRules.of(settings, "postgres", true).hostBased());
+        Files.writeString(file, AccessRules.of(settings, "postgres", true).hbaText());
         return taken;
     }
 
@@ -301,17 +301,17 @@ final class TextInPostgresIT {
         var declared = Inventories.orders(variables);
         var drops = server().drops(declared.spec().settings());
         declare(declared);
-        Herd.assertDone(server().apply(declared.spec().settings(), drops));
-        assertThat(server().server().drift(Herd.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
+        LocalServers.assertDone(server().apply(declared.spec().settings(), drops));
+        assertThat(server().server().drift(LocalServers.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
     }
 
     private static void declare(DeclaredCluster declared) {
         var own = server().settings();
-        Herd.assertDone(server().server()
+        LocalServers.assertDone(server().server()
                 .reconfigure(new ServerSettings(
                         own.instance(),
                         own.address(),
-                        Herd.withPort(declared.spec().settings(), own.cluster().port()),
+                        LocalServers.withPort(declared.spec().settings(), own.cluster().port()),
                         own.members(),
                         own.postgresPassword(),
                         own.replicationPassword(),
@@ -358,7 +358,7 @@ final class TextInPostgresIT {
     private static List<String> column(String database, String query) throws SQLException {
         var values = new ArrayList<String>();
         var inUrl = URLEncoder.encode(database, StandardCharsets.UTF_8);
-        try (var connection = server().connect(inUrl, "postgres", Herd.SUPERUSER_PASSWORD.value());
+        try (var connection = server().connect(inUrl, "postgres", LocalServers.SUPERUSER_PASSWORD.value());
                 var statement = connection.createStatement();
                 var rows = statement.executeQuery(query)) {
             while (rows.next()) {
@@ -368,7 +368,7 @@ final class TextInPostgresIT {
         return values;
     }
 
-    private static Herd.Animal server() {
+    private static LocalServers.Animal server() {
         return herd.member(1);
     }
 }

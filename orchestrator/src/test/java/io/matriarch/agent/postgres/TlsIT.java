@@ -1,11 +1,11 @@
 package io.matriarch.agent.postgres;
 
-import static io.matriarch.agent.postgres.Herd.assertDone;
+import static io.matriarch.agent.postgres.LocalServers.assertDone;
 import static io.matriarch.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Herd.Animal;
+import io.matriarch.agent.postgres.LocalServers.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.protocol.agent.Member;
@@ -35,7 +35,7 @@ class TlsIT {
 
     @Test
     void membersCloneStreamAndRewindOverVerifiedTlsOnly() throws Exception {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             var first = herd.member(1);
             var second = herd.member(2);
             certify(first, ca, other);
@@ -47,7 +47,7 @@ class TlsIT {
                             Outcome.Failed.class,
                             failed -> assertThat(failed.why()).contains("unable to find valid certification path"));
             assertThatThrownBy(() ->
-                            first.connectFrom("127.0.0.12", "replicator", Herd.REPLICATION_PASSWORD.value(), "disable"))
+                            first.connectFrom("127.0.0.12", "replicator", LocalServers.REPLICATION_PASSWORD.value(), "disable"))
                     .hasMessageContaining("pg_hba.conf rejects");
 
             certify(first, ca, ca);
@@ -60,10 +60,10 @@ class TlsIT {
             assertDone(second.server().detach());
             first.execute("CREATE TABLE lost (n int)");
             assertDone(first.server().kill());
-            assertDone(second.server().promote(Herd.LIMIT));
+            assertDone(second.server().promote(LocalServers.LIMIT));
             assertDone(second.server().converge());
             second.execute("CREATE TABLE kept (n int)", "CHECKPOINT");
-            assertThat(first.server().fitFor(second.asUpstream())).isInstanceOf(Fit.Diverged.class);
+            assertThat(first.server().compareWith(second.asUpstream())).isInstanceOf(Fit.Diverged.class);
             assertDone(first.server().rewindTo(second.asUpstream()));
             assertDone(first.server().startStandby(second.asUpstream()));
             herd.awaitStreaming(1, 2);
@@ -73,20 +73,20 @@ class TlsIT {
             var renewed = certify(second, ca, ca);
             assertThat(second.query("SELECT pid FROM pg_stat_replication")).isEqualTo(sender);
             asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(loaded(second))
                             .contains(new TlsReport(Offer.ISSUED, true, false, renewed.trust(), "issuer")));
 
             second.server().handsOff(true);
             second.execute("ALTER SYSTEM SET ssl = off", "SELECT pg_reload_conf()");
             asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(loaded(second).map(TlsReport::offer)).contains(Offer.NONE));
 
             // Members need TLS, so an agent that may act undoes it.
             second.server().handsOff(false);
             asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(loaded(second).map(TlsReport::offer)).contains(Offer.ISSUED));
         }
     }

@@ -34,7 +34,7 @@ class HaproxyTest {
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return TestSidecars.haproxy(new Situation(
+        return TestSidecars.haproxy(new SidecarFacts(
                         config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty()))
                 .orElseThrow();
     }
@@ -47,7 +47,7 @@ class HaproxyTest {
                         "set server orders-primary/orders-1 health up",
                         "set server orders-primary/orders-2 health stopping");
         var outside = new UpstreamSpec(new NodeAddress("10.9.9.9"), 5432);
-        var standby = settings.withInterior(settings.inside().from(outside));
+        var standby = settings.withInterior(settings.databaseSettings().from(outside));
         assertThat(balancer(standby).orders()).isEmpty();
     }
 

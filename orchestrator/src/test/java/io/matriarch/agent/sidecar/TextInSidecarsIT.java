@@ -94,7 +94,7 @@ final class TextInSidecarsIT {
                 sequence(some, (name, _) -> "{ name: %s }".formatted(yaml(name))));
         var names = accepted(texts, variables);
         var declared = Inventories.orders(variables.apply(names), "pgbouncer_port: " + port);
-        var pooler = declared.spec().settings().around().pooler().orElseThrow();
+        var pooler = declared.spec().settings().sidecars().pooler().orElseThrow();
 
         startPgbouncer(declared);
 
@@ -124,7 +124,7 @@ final class TextInSidecarsIT {
         var passwords = accepted(
                 Stream.concat(longest, SpecialText.sample(texts).stream()).toList(), users);
         var declared = Inventories.orders(users.apply(passwords), "pgbouncer_port: " + port);
-        var pooled = declared.spec().settings().around().pooler().orElseThrow().users().stream()
+        var pooled = declared.spec().settings().sidecars().pooler().orElseThrow().users().stream()
                 .map(PoolerSpec.PooledUser::name)
                 .toList();
 
@@ -287,7 +287,7 @@ final class TextInSidecarsIT {
     }
 
     /** The cluster's first instance alone, on loopback. */
-    private static Situation situation(DeclaredCluster declared) {
+    private static SidecarFacts situation(DeclaredCluster declared) {
         var first = Member.of(declared.spec().instances().getFirst());
         var self = new Member(first.instance(), new NodeAddress(LOOPBACK), first.declared(), first.tags());
         var second = Duration.ofSeconds(1);
@@ -303,6 +303,6 @@ final class TextInSidecarsIT {
                 new Secret("s"),
                 new Secret("s"),
                 declared.passwords());
-        return new Situation(config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty());
+        return new SidecarFacts(config, Optional.of(self.instance()), false, Optional.empty(), false, Optional.empty());
     }
 }

@@ -20,7 +20,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostRequest;
@@ -34,7 +34,7 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.testing.FakeClusters;
@@ -99,7 +99,7 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Reinit(instance(2)),
                 new ClusterCommand.Backup(BackupType.DIFF),
                 new ClusterCommand.Restore(
-                        Optional.of(instance(2)), Restoration.to(new RecoveryTarget.Position(new Lsn(4096)))));
+                        Optional.of(instance(2)), RestoreSpec.to(new RecoveryTarget.Position(new Lsn(4096)))));
     }
 
     static Stream<Refusal> refusals() {
@@ -173,9 +173,9 @@ class ClusterMessageSerializerTest {
                 true);
         serialization.verifySerialization(
                 new ClusterActor.ReadCatalog(
-                        instance(2), true, kit.<Catalog>createTestProbe().getRef(), Optional.empty()),
+                        instance(2), true, kit.<BackupCatalog>createTestProbe().getRef(), Optional.empty()),
                 true);
-        serialization.verifySerialization(Catalog.unknown("timed out"), true);
+        serialization.verifySerialization(BackupCatalog.unknown("timed out"), true);
         serialization.verifySerialization(new DriftReport(List.of("role app"), Optional.of("no answer")), true);
         serialization.verifySerialization(new ClusterView(aCluster().state(), 7, List.of()), true);
     }

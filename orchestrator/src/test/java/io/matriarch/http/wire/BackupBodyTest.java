@@ -37,7 +37,7 @@ class BackupBodyTest {
     private List<BackupBody> allOf(BackupSpec declared) {
         var settings = scene.state().settings();
         scene.happened(new ClusterReconfigured(
-                settings.withPeriphery(settings.around().withBackups(Optional.of(declared))), scene.now()));
+                settings.withPeriphery(settings.sidecars().withBackups(Optional.of(declared))), scene.now()));
         return BackupBody.all(new ClusterView(scene.state(), 1, List.of(), archives, new TreeMap<>()));
     }
 

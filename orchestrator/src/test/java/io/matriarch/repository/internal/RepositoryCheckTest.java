@@ -7,7 +7,7 @@ import io.matriarch.protocol.event.ClusterReconfigured;
 import io.matriarch.protocol.internal.backup.Retention;
 import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.testing.Scene;
 import java.time.Instant;
 import java.util.List;
@@ -78,7 +78,7 @@ final class RepositoryCheckTest {
             Optional<BackupSpec> before, BackupSpec declared, List<List<String>> labelsByHost) {
         var scene = Scene.aCluster();
         scene.happened(new ClusterReconfigured(
-                scene.state().settings().withPeriphery(Periphery.NONE.withBackups(before)), scene.now()));
+                scene.state().settings().withPeriphery(SidecarSettings.NONE.withBackups(before)), scene.now()));
         var check = new RepositoryCheck(
                 Scene.declaration(), declared, BackupSecrets.NONE, before.map(_ -> scene.state()), List.of());
         var results = IntStream.range(0, labelsByHost.size())
@@ -105,7 +105,7 @@ final class RepositoryCheckTest {
         scene.happened(new ClusterReconfigured(
                 scene.state()
                         .settings()
-                        .withPeriphery(Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL.with(TWO)))),
+                        .withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(BackupSpec.LOCAL.with(TWO)))),
                 scene.now()));
         return new RepositoryCheck(
                         Scene.declaration(),

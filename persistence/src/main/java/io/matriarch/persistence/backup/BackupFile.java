@@ -32,7 +32,7 @@ public record BackupFile(Path path) {
     }
 
     /** Checks the whole file. */
-    Census census(Progress progress) {
+    RowDigests census(Progress progress) {
         if (!Files.isRegularFile(path)) {
             throw file().failure("not found, or not a regular file");
         }
@@ -43,11 +43,11 @@ public record BackupFile(Path path) {
         }
     }
 
-    private static Census census(Path file, Progress progress) throws IOException {
+    private static RowDigests census(Path file, Progress progress) throws IOException {
         BackupFormat.check(file);
-        var census = new Census();
+        var census = new RowDigests();
         try {
-            BackupFormat.rows(file).copyTo(census.and(new Counting("rows checked", 0, progress)));
+            BackupFormat.rows(file).copyTo(census.and(new ProgressSink("rows checked", 0, progress)));
         } catch (SQLException impossible) {
             throw new IllegalStateException("a census uses no database", impossible);
         }

@@ -43,7 +43,7 @@ public final class JournalCopy {
             Tables.snapshot(connection)
                     .copyTo(BackupFormat.writer(out)
                             .and(new ReadableEvents())
-                            .and(new Counting("rows written", 0, progress)));
+                            .and(new ProgressSink("rows written", 0, progress)));
             connection.rollback();
         } catch (SQLException failed) {
             throw new JournalException("cannot read the journal: " + failed.getMessage(), failed);
@@ -81,8 +81,8 @@ public final class JournalCopy {
         try (var database = openExisting(source);
                 var connection = database.dataSource().getConnection()) {
             var tables = Tables.snapshot(connection);
-            var census = new Census();
-            tables.copyTo(census.and(new Counting("rows read", 0, progress)));
+            var census = new RowDigests();
+            tables.copyTo(census.and(new ProgressSink("rows read", 0, progress)));
             return load(
                     tables,
                     census,
@@ -110,7 +110,7 @@ public final class JournalCopy {
 
     private static Copied load(
             Rows rows,
-            Census expected,
+            RowDigests expected,
             Optional<EventLog> original,
             JournalConfig target,
             KeyTransfer key,
@@ -127,7 +127,7 @@ public final class JournalCopy {
                 var tables = new Tables(connection);
                 prepare(tables, expected);
                 try (var inserts = new Inserts(connection, tables)) {
-                    rows.copyTo(inserts.and(new Counting("rows copied", expected.rows(), progress)));
+                    rows.copyTo(inserts.and(new ProgressSink("rows copied", expected.rows(), progress)));
                 }
                 compare(tables, expected, progress);
                 var events = replay(new JdbcEventLog(OpenTransaction.of(connection)), original, progress);
@@ -147,7 +147,7 @@ public final class JournalCopy {
     }
 
     /** Sequences are advanced before any row is inserted, because H2 commits when it does that. */
-    private static void prepare(Tables tables, Census expected) throws SQLException {
+    private static void prepare(Tables tables, RowDigests expected) throws SQLException {
         if (expected.schemaVersion() > tables.schemaVersion()) {
             throw new JournalException(
                     "the source has schema version %d and this version of Matriarch knows %d; use the version that wrote it"
@@ -177,9 +177,9 @@ public final class JournalCopy {
         }
     }
 
-    private static void compare(Tables tables, Census expected, Progress progress) throws IOException, SQLException {
-        var actual = new Census();
-        tables.copyTo(actual.and(new Counting("rows compared", expected.rows(), progress)));
+    private static void compare(Tables tables, RowDigests expected, Progress progress) throws IOException, SQLException {
+        var actual = new RowDigests();
+        tables.copyTo(actual.and(new ProgressSink("rows compared", expected.rows(), progress)));
         expected.tables().forEach((name, table) -> {
             var copy = actual.tables().get(name);
             if (copy == null || !copy.hasTheRowsOf(table)) {

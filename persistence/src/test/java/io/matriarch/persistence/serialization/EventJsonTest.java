@@ -9,7 +9,7 @@ import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BundleSpec;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.S3Spec;
 import java.time.Instant;
 import java.util.Optional;
@@ -68,12 +68,12 @@ class EventJsonTest {
 
     @Test
     void namesWhoStreamsOnlyWhereThatIsNotTheUsualRole() throws JsonProcessingException {
-        var usual = JournalJson.MAPPER.writeValueAsString(Interior.NONE.streamingAs(Interior.USUAL_REPLICATOR));
+        var usual = JournalJson.MAPPER.writeValueAsString(DatabaseSettings.NONE.withReplicationRole(DatabaseSettings.DEFAULT_REPLICATOR));
         assertThat(usual).doesNotContain("replicator");
-        assertThat(JournalJson.MAPPER.readValue(usual, Interior.class)).isEqualTo(Interior.NONE);
+        assertThat(JournalJson.MAPPER.readValue(usual, DatabaseSettings.class)).isEqualTo(DatabaseSettings.NONE);
 
-        var other = Interior.NONE.streamingAs(new RoleName("repl"));
-        assertThat(JournalJson.MAPPER.readValue(JournalJson.MAPPER.writeValueAsString(other), Interior.class))
+        var other = DatabaseSettings.NONE.withReplicationRole(new RoleName("repl"));
+        assertThat(JournalJson.MAPPER.readValue(JournalJson.MAPPER.writeValueAsString(other), DatabaseSettings.class))
                 .isEqualTo(other);
     }
 }

@@ -10,7 +10,7 @@ import io.matriarch.protocol.internal.clock.OnClockCorrection;
 import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.drain.ClientsReport;
 import io.matriarch.protocol.internal.site.SiteReport;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,9 +60,9 @@ public record AgentReport(
         List<Outcome> outcomes,
         Optional<String> obstacle,
         Optional<Epoch> pledged,
-        Optional<Ailment> ailment,
+        Optional<HealthCondition> ailment,
         List<String> troubles,
-        Optional<Appeal> appeal,
+        Optional<FailsafeRequest> appeal,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ArchiveReport> archive,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HostProbe> probe,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> awaitsFirstWrite,
@@ -87,9 +87,9 @@ public record AgentReport(
             List<Outcome> outcomes,
             Optional<String> obstacle,
             Optional<Epoch> pledged,
-            Optional<Ailment> ailment,
+            Optional<HealthCondition> ailment,
             List<String> troubles,
-            Optional<Appeal> appeal,
+            Optional<FailsafeRequest> appeal,
             Optional<ArchiveReport> archive,
             Optional<HostProbe> probe,
             Optional<Epoch> awaitsFirstWrite,
@@ -135,9 +135,9 @@ public record AgentReport(
             List<Outcome> outcomes,
             Optional<String> obstacle,
             Optional<Epoch> pledged,
-            Optional<Ailment> ailment,
+            Optional<HealthCondition> ailment,
             List<String> troubles,
-            Optional<Appeal> appeal,
+            Optional<FailsafeRequest> appeal,
             Optional<ArchiveReport> archive,
             Optional<HostProbe> probe,
             Optional<Epoch> awaitsFirstWrite,
@@ -190,9 +190,9 @@ public record AgentReport(
             List<Outcome> outcomes,
             Optional<String> obstacle,
             Optional<Epoch> pledged,
-            Optional<Ailment> ailment,
+            Optional<HealthCondition> ailment,
             List<String> troubles,
-            Optional<Appeal> appeal,
+            Optional<FailsafeRequest> appeal,
             Optional<ArchiveReport> archive,
             Optional<HostProbe> probe,
             Optional<Epoch> awaitsFirstWrite) {
@@ -211,9 +211,9 @@ public record AgentReport(
             List<Outcome> outcomes,
             Optional<String> obstacle,
             Optional<Epoch> pledged,
-            Optional<Ailment> ailment,
+            Optional<HealthCondition> ailment,
             List<String> troubles,
-            Optional<Appeal> appeal,
+            Optional<FailsafeRequest> appeal,
             Optional<ArchiveReport> archive) {
         this(
                 sequence,
@@ -259,7 +259,7 @@ public record AgentReport(
     }
 
     /** A health condition of a server that runs and answers. */
-    public enum Ailment {
+    public enum HealthCondition {
         /** Commits do not return although they wait only for the local disk. */
         COMMITS_HANG("commits are stalled", "commits hang"),
         /** Too few standbys acknowledge. */
@@ -298,7 +298,7 @@ public record AgentReport(
         @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
         private final List<String> formerWords;
 
-        Ailment(String words, String... formerWords) {
+        HealthCondition(String words, String... formerWords) {
             this.words = words;
             this.formerWords = List.of(formerWords);
         }
@@ -352,7 +352,7 @@ public record AgentReport(
             String what,
             Optional<Long> doneBytes,
             Optional<Long> totalBytes,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryProgress> recovered) {
 
         public String sentence() {
             return what
@@ -371,7 +371,7 @@ public record AgentReport(
     public record Outcome(
             OperationId operation,
             Optional<String> failure,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryProgress> recovered) {
 
         /** Stands for the recovery that gives a {@code pg_pitr} cluster its data. */
         public static final OperationId FIRST = new OperationId("first");
@@ -388,7 +388,7 @@ public record AgentReport(
     }
 
     /** Whether it holds the leader key while its server is in recovery, as the leader of a standby cluster does. */
-    public boolean holdsAsStandby() {
+    public boolean holdsKeyAsStandby() {
         return postgres.state() == PostgresReport.ServerState.RUNNING
                 && postgres.role()
                         .filter(role -> role == PostgresReport.ServerRole.STANDBY)
@@ -398,14 +398,14 @@ public record AgentReport(
 
     /** Whether commits do not return although they wait only for the local disk. */
     public boolean commitsHang() {
-        return ailment.isPresent() && ailment.get() == Ailment.COMMITS_HANG;
+        return ailment.isPresent() && ailment.get() == HealthCondition.COMMITS_HANG;
     }
 
     /**
      * Whether it is known to be unfit for promotion now: it could not acquire the leader key, or would first have to
      * replay WAL for a long time.
      */
-    public boolean couldNotLead() {
+    public boolean cannotBePromoted() {
         return ailment.isPresent()
                 && switch (ailment.get()) {
                     case OUT_OF_REACH_OF_ETCD, REPLAY_STANDS_STILL, FAR_BEHIND -> true;
@@ -415,14 +415,14 @@ public record AgentReport(
 
     /** Whether commits wait for standbys that do not acknowledge. */
     public boolean commitsWait() {
-        return ailment.isPresent() && ailment.get() == Ailment.COMMITS_WAIT;
+        return ailment.isPresent() && ailment.get() == HealthCondition.COMMITS_WAIT;
     }
 
     /**
      * Whether the reports differ only in numbers that change all the time, such as WAL positions and the write
      * deadline.
      */
-    public boolean saysTheSameAs(AgentReport other) {
+    public boolean differsOnlyInNumbers(AgentReport other) {
         return instance.equals(other.instance)
                 && accepted.equals(other.accepted)
                 && heldEpoch.equals(other.heldEpoch)
@@ -445,7 +445,7 @@ public record AgentReport(
                 && clients.flatMap(ClientsReport::progress).equals(other.clients.flatMap(ClientsReport::progress))
                 && clients.flatMap(ClientsReport::targets).equals(other.clients.flatMap(ClientsReport::targets))
                 && site.map(SiteReport::withoutFigures).equals(other.site.map(SiteReport::withoutFigures))
-                && postgres.saysTheSameAs(other.postgres);
+                && postgres.differsOnlyInNumbers(other.postgres);
     }
 
     private static String word(Optional<Activity> activity) {

@@ -202,32 +202,32 @@ public sealed interface Assignment {
         }
 
         /** The same in a switchover. */
-        public Follow atHandover() {
+        public Follow inSwitchover() {
             return with(counted, relay, source, shared, Optional.of(true), unlessBack);
         }
 
         /** The same for an old primary that seemed lost. */
-        public Follow asThoughtLost() {
+        public Follow forSuspectedPrimary() {
             return with(counted, relay, source, shared, handover, Optional.of(true));
         }
 
         /** The same with the WAL that the new primary has from the old one. */
-        public Follow having(Optional<SharedWal> wal) {
+        public Follow withSharedWal(Optional<SharedWal> wal) {
             return with(counted, relay, source, wal, handover, unlessBack);
         }
 
         /** The same, streaming from that standby. */
-        public Follow by(Relay other) {
+        public Follow streamingFrom(Relay other) {
             return with(counted, Optional.of(other), source, shared, handover, unlessBack);
         }
 
         /** The same, streaming from the primary itself. */
-        public Follow directly() {
+        public Follow streamingFromPrimary() {
             return with(counted, Optional.empty(), source, shared, handover, unlessBack);
         }
 
         /** The same, cloning from that standby to spare the primary. */
-        public Follow copying(Relay other) {
+        public Follow cloningFrom(Relay other) {
             return with(counted, relay, Optional.of(other), shared, handover, unlessBack);
         }
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.drain.Reconnection;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
@@ -59,5 +59,5 @@ public sealed interface FromAgent {
     record Reconnected(long question, Reconnection answer) implements FromAgent {}
 
     /** Answer to {@link ToAgent.ReadCatalog}. */
-    record CatalogRead(long question, Catalog catalog) implements FromAgent {}
+    record CatalogRead(long question, BackupCatalog catalog) implements FromAgent {}
 }

@@ -51,15 +51,15 @@ public record Member(
     }
 
     /** Whether its declared role permits a promotion. */
-    public boolean mayLead() {
-        return declared.orElse(DeclaredRole.REPLICA).mayLead();
+    public boolean mayBePromoted() {
+        return declared.orElse(DeclaredRole.REPLICA).mayBePromoted();
     }
 
     /** The replay delay of that instance: its own, or that of the whole standby cluster. */
     public static Optional<Duration> delay(InstanceId instance, List<Member> members, ClusterSettings cluster) {
         return of(instance, members)
                 .flatMap(Member::delay)
-                .or(() -> cluster.inside().upstream().flatMap(UpstreamSpec::delay));
+                .or(() -> cluster.databaseSettings().upstream().flatMap(UpstreamSpec::delay));
     }
 
     /** Whether that instance replays WAL from the archive only. */
@@ -90,7 +90,7 @@ public record Member(
     }
 
     /** The same in that incarnation. */
-    public Member in(long number) {
+    public Member withIncarnation(long number) {
         return new Member(
                 instance,
                 address,

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /**
  * How a running server's configuration compares with the declaration.
  *
- * @param declared {@link ClusterSettings#parameterMark} of the settings that it has last loaded
+ * @param declared {@link ClusterSettings#parameterDigest} of the settings that it has last loaded
  * @param pending the parameters that wait for a restart, with their running values
  * @param held on a standby, the parameters that keep the primary's higher value until the primary has been restarted
  * @param refused the parameters that PostgreSQL rejects, with the reason; they keep their previous values
@@ -35,7 +35,7 @@ public record ParameterReport(
         SortedMap<String, String> refused,
         Optional<Integer> substitute,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> missing,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ContentsReport> contents,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DatabaseObjectsReport> contents,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> altered,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SlotReport> slots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TlsReport> tls,
@@ -51,7 +51,7 @@ public record ParameterReport(
             SortedMap<String, String> refused,
             Optional<Integer> substitute,
             Optional<List<String>> missing,
-            Optional<ContentsReport> contents) {
+            Optional<DatabaseObjectsReport> contents) {
         this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
@@ -94,11 +94,11 @@ public record ParameterReport(
 
     /** Whether the server has read what {@code settings} declare. */
     public boolean isOf(ClusterSettings settings) {
-        return declared.filter(settings.parameterMark()::equals).isPresent();
+        return declared.filter(settings.parameterDigest()::equals).isPresent();
     }
 
     /** Whether a restart would change something. */
-    public boolean waits() {
+    public boolean awaitsRestart() {
         return !pending.isEmpty();
     }
 
@@ -114,7 +114,7 @@ public record ParameterReport(
     }
 
     /** A message about the libraries that the host lacks. */
-    public Optional<String> lacks() {
+    public Optional<String> missingLibrariesWarning() {
         return missing.map(
                 libraries -> "running without %s: not installed on the host".formatted(String.join(", ", libraries)));
     }
@@ -124,7 +124,7 @@ public record ParameterReport(
         var sentences = new ArrayList<String>();
         substitute.ifPresent(version -> sentences.add(
                 "running PostgreSQL %d because the declared version is not installed".formatted(version)));
-        lacks().ifPresent(sentences::add);
+        missingLibrariesWarning().ifPresent(sentences::add);
         refused.forEach((name, why) -> sentences.add("PostgreSQL rejects the declared %s: %s".formatted(name, why)));
         pending.forEach((name, value) ->
                 sentences.add("pending restart: %s is still %s".formatted(name, value.isEmpty() ? "''" : value)));

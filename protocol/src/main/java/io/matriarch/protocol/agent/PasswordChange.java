@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What an agent is told of the rotation of system passwords.
  *
- * @param mark to be reported in {@link ContentsReport#passwords}
+ * @param mark to be reported in {@link DatabaseObjectsReport#passwords}
  * @param otherReplicationPasswords to be tried in turn if an upstream rejects the current one: the next one, and the previous one
  */
 public record PasswordChange(String mark, List<Secret> otherReplicationPasswords) {

@@ -37,7 +37,7 @@ public record PostgresReport(
         List<StandbyLink> standbys,
         Optional<Integer> version,
         Optional<String> failure,
-        Supplies supplies,
+        ResourceHeadroom supplies,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ParameterReport> parameters,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Replay> replay,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined)
@@ -64,7 +64,7 @@ public record PostgresReport(
             List<StandbyLink> standbys,
             Optional<Integer> version,
             Optional<String> failure,
-            Supplies supplies,
+            ResourceHeadroom supplies,
             Optional<ParameterReport> parameters,
             Optional<Replay> replay) {
         this(
@@ -112,7 +112,7 @@ public record PostgresReport(
                 standbys,
                 version,
                 failure,
-                Supplies.UNKNOWN,
+                ResourceHeadroom.UNKNOWN,
                 Optional.empty(),
                 Optional.empty());
     }
@@ -153,7 +153,7 @@ public record PostgresReport(
 
     /** The same of a server that has crashed for that reason. */
     public PostgresReport crashedBecause(String cause) {
-        return quoting(CRASHED_BECAUSE + cause);
+        return withError(CRASHED_BECAUSE + cause);
     }
 
     /** See {@link #crashedBecause}. */
@@ -163,7 +163,7 @@ public record PostgresReport(
     }
 
     /** The same with PostgreSQL's own error. */
-    public PostgresReport quoting(String error) {
+    public PostgresReport withError(String error) {
         return withFailure(Optional.of(error));
     }
 
@@ -215,7 +215,7 @@ public record PostgresReport(
 
     /** Whether a parameter change waits for a restart. */
     public boolean waitsForRestart() {
-        return parameters.filter(ParameterReport::waits).isPresent();
+        return parameters.filter(ParameterReport::awaitsRestart).isPresent();
     }
 
     /** Whether no process of it is left. */
@@ -231,21 +231,21 @@ public record PostgresReport(
      * Whether the reports differ only in numbers that change all the time. The position of a stopped server is not such
      * a number.
      */
-    public boolean saysTheSameAs(PostgresReport other) {
+    public boolean differsOnlyInNumbers(PostgresReport other) {
         return state == other.state
                 && role.equals(other.role)
                 && system.equals(other.system)
                 && timeline.equals(other.timeline)
                 && (!isStopped() || position.equals(other.position))
-                && saysTheSame(upstream, other.upstream)
-                && saysTheSame(standbys, other.standbys)
+                && differOnlyInNumbers(upstream, other.upstream)
+                && differOnlyInNumbers(standbys, other.standbys)
                 && version.equals(other.version)
                 && failure.equals(other.failure)
                 && parameters.equals(other.parameters)
                 && isReplayPaused() == other.isReplayPaused();
     }
 
-    private static boolean saysTheSame(Optional<Upstream> one, Optional<Upstream> other) {
+    private static boolean differOnlyInNumbers(Optional<Upstream> one, Optional<Upstream> other) {
         if (one.isEmpty() || other.isEmpty()) {
             return one.isEmpty() && other.isEmpty();
         }
@@ -253,7 +253,7 @@ public record PostgresReport(
                 && one.get().address().equals(other.get().address());
     }
 
-    private static boolean saysTheSame(List<StandbyLink> some, List<StandbyLink> others) {
+    private static boolean differOnlyInNumbers(List<StandbyLink> some, List<StandbyLink> others) {
         if (some.size() != others.size()) {
             return false;
         }

@@ -15,7 +15,7 @@ import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.internal.report.ReportDeltas;
 import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +85,7 @@ public sealed interface ToAgent {
             OperationId operation,
             Epoch epoch,
             Work work,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restoration)
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreSpec> restoration)
             implements ToAgent {
 
         public Perform {
@@ -105,10 +105,10 @@ public sealed interface ToAgent {
     record Cancel(OperationId operation) implements ToAgent {}
 
     /** A primary's failsafe request, or its withdrawal. A member acknowledges it in its reports. */
-    record Consider(Appeal appeal) implements ToAgent {}
+    record Consider(FailsafeRequest appeal) implements ToAgent {}
 
     /** These members have acknowledged this failsafe request of the agent, or a later one. */
-    record Confirm(Appeal appeal, List<InstanceId> by) implements ToAgent {
+    record Confirm(FailsafeRequest appeal, List<InstanceId> by) implements ToAgent {
         public Confirm {
             by = List.copyOf(by);
         }
@@ -141,7 +141,7 @@ public sealed interface ToAgent {
     /**
      * Carry out the open generation of the catalog. Only the primary is told, and it does not store the order.
      *
-     * @param declared the {@link ClusterSettings#contentsMark} of the settings that it is for
+     * @param declared the {@link ClusterSettings#databaseObjectsDigest} of the settings that it is for
      */
     record ChangeCatalog(CatalogOrder order, String declared) implements ToAgent {}
 

@@ -12,10 +12,10 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.SettledDecisions;
 import io.matriarch.protocol.internal.catalog.CatalogState;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.internal.drain.Termination;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.site.SiteSwitch;
 import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
@@ -76,7 +76,7 @@ public record ClusterState(
         Optional<Leadership> leader,
         Optional<LeadershipChange> change,
         Optional<Suspicion> suspicion,
-        Optional<Standstill> standstill,
+        Optional<FailoverBlockedReason> standstill,
         boolean paused,
         Optional<SystemIdentifier> system,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SystemIdentifier> former,
@@ -86,14 +86,14 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpstreamSpec> upstream,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Timeline> spentTimeline,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> handsOff,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Adoption> adoption,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<JournalRecovery> adoption,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<LogPosition> imported,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PasswordRotation> rotation,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Schedule>> schedules,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Handover> handover,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MajorUpgrade> majorUpgrade,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SiteSwitch> siteSwitch,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GivenUp> givenUp,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DiscardableWal> givenUp,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogState> catalog,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdMove> etcdMove,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Termination>> terminations,
@@ -111,7 +111,7 @@ public record ClusterState(
             Optional<Leadership> leader,
             Optional<LeadershipChange> change,
             Optional<Suspicion> suspicion,
-            Optional<Standstill> standstill,
+            Optional<FailoverBlockedReason> standstill,
             boolean paused,
             Optional<SystemIdentifier> system,
             Optional<SystemIdentifier> former,
@@ -154,7 +154,7 @@ public record ClusterState(
             return this;
         }
         var next = MajorUpgradeEvolution.after(event, TimelineNumbers.after(this, event, Evolution.of(this, event)));
-        return new GivenUpEvolution(this, event, next).evolve();
+        return new DiscardableWalEvolution(this, event, next).evolve();
     }
 
     /** The instance with that id, when it belongs to the cluster. */
@@ -178,7 +178,7 @@ public record ClusterState(
     }
 
     /** Whether it was removed with its data, so that its secrets are not needed any more. */
-    public boolean leftNothing() {
+    public boolean wasRemovedWithData() {
         return lifecycle == Lifecycle.REMOVED
                 && removal.filter(Removal::deleteData).isPresent();
     }
@@ -203,7 +203,7 @@ public record ClusterState(
      * it was the only one, they are all other eligible members, so that commits wait for the first of them to connect.
      * Empty if the set is empty now.
      */
-    public StandbySet standbysUnder(InstanceId next) {
+    public StandbySet standbysAfterPromotionOf(InstanceId next) {
         return Zones.of(this).restrict(next, standbysInAnyZone(next));
     }
 
@@ -213,7 +213,7 @@ public record ClusterState(
             return quorumOf(others.standbys());
         }
         return quorumOf(instances.values().stream()
-                .filter(instance -> instance.spec().mayAcknowledge())
+                .filter(instance -> instance.spec().mayBeSynchronous())
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(next))
                 .toList());
@@ -229,17 +229,17 @@ public record ClusterState(
         if (policy.nodeCount().isPresent()) {
             return quorumOf(policy.preferred(there.stream()
                     .flatMap(id -> instance(id).stream())
-                    .map(member -> new Standing(this, member).asSynchronous())
+                    .map(member -> new HostEligibility(this, member).asSynchronous())
                     .toList()));
         }
-        var heirs = there.stream()
+        var promotable = there.stream()
                 .filter(id -> instance(id)
                         .filter(found ->
-                                new Standing(this, found).asSynchronous().mayLead())
+                                new HostEligibility(this, found).asSynchronous().mayBePromoted())
                         .isPresent())
                 .toList();
         var all = StandbySet.of(there);
-        return heirs.isEmpty() || all.acknowledgements() > there.size() - heirs.size() ? all : StandbySet.of(heirs);
+        return promotable.isEmpty() || all.acknowledgements() > there.size() - promotable.size() ? all : StandbySet.of(promotable);
     }
 
     /** The set of exactly these standbys, with the k that the settings ask for. */
@@ -269,12 +269,12 @@ public record ClusterState(
     /** Whether the journal is known to be older than the cluster: then nothing may be derived from it for the agents. */
     @JsonIgnore
     public boolean isOutdated() {
-        return adoption.filter(Adoption::pending).isPresent();
+        return adoption.filter(JournalRecovery::pending).isPresent();
     }
 
-    /** As {@link Adoption#replacesUntil}. */
+    /** As {@link JournalRecovery#replacesUntil}. */
     public Optional<Instant> replacesUntil() {
-        return adoption.flatMap(Adoption::replacesUntil);
+        return adoption.flatMap(JournalRecovery::replacesUntil);
     }
 
     /** Whether {@code id} is the primary according to the last completed change. */
@@ -300,7 +300,7 @@ public record ClusterState(
     }
 
     /** Starts a copy with some parts replaced. */
-    StateBuilder but() {
+    StateBuilder toBuilder() {
         return new StateBuilder(this);
     }
 

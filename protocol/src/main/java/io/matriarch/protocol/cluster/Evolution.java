@@ -112,25 +112,25 @@ final class Evolution {
             case ClusterReconfigured e -> onReconfigured(state, e);
             case InstanceAdded e -> onInstanceAdded(state, e);
             case InstanceRemoved e ->
-                state.but()
+                state.toBuilder()
                         .retire(e.retires(), List.of(e.instance()))
                         .drop(e.instance())
                         .build();
             case InstanceRedeclared e ->
-                state.but()
+                state.toBuilder()
                         .with(e.instance().id(), instance -> instance.withSpec(e.instance()))
                         .build();
             case BootstrapStarted e ->
                 begin(state, new LeadershipChange.Bootstrap(e.operation(), e.epoch(), e.leader(), e.at()));
             case BootstrapCompleted e ->
-                lead(state.but().system(e.system()).build(), e.epoch(), e.leader(), e.timeline(), e.at());
+                lead(state.toBuilder().system(e.system()).build(), e.epoch(), e.leader(), e.timeline(), e.at());
             case InstanceJoined e -> become(IntegrityEvolution.on(state, e), e.instance(), Membership.JOINED, e.at());
             case InstanceHealthChanged e ->
-                state.but()
+                state.toBuilder()
                         .with(e.instance(), instance -> instance.withAilment(e.ailment()))
                         .build();
             case InstanceRebuildStarted e ->
-                state.but()
+                state.toBuilder()
                         .with(
                                 e.instance(),
                                 instance -> instance.recordedRebuild(e.rebuild().id()))
@@ -140,13 +140,13 @@ final class Evolution {
             case JobEnded e -> IntegrityEvolution.on(state, e);
             case ArchiveGapFound e -> IntegrityEvolution.on(state, e);
             case HostSoftwareChanged e ->
-                state.but()
+                state.toBuilder()
                         .with(
                                 e.instance(),
                                 member -> member.with(member.hostOrNone().with(e.software())))
                         .build();
             case HostWorkChanged e ->
-                state.but()
+                state.toBuilder()
                         .with(
                                 e.instance(),
                                 member -> member.with(member.hostOrNone().with(e.work())))
@@ -154,44 +154,44 @@ final class Evolution {
             case PageDamageChanged e -> IntegrityEvolution.on(state, e);
             case SystemRestored e -> IntegrityEvolution.on(state, e);
             case EtcdMoveAdvanced e ->
-                state.but().etcdMove(Optional.of(e.move())).build();
-            case EtcdMoveEnded _ -> state.but().etcdMove(Optional.empty()).build();
+                state.toBuilder().etcdMove(Optional.of(e.move())).build();
+            case EtcdMoveEnded _ -> state.toBuilder().etcdMove(Optional.empty()).build();
             case CatalogChangeOrdered e ->
-                state.but().catalog(catalog -> catalog.after(e)).build();
+                state.toBuilder().catalog(catalog -> catalog.after(e)).build();
             case CatalogChanged e ->
-                state.but().catalog(catalog -> catalog.after(e)).build();
+                state.toBuilder().catalog(catalog -> catalog.after(e)).build();
             case CatalogRepaired e ->
-                state.but().catalog(catalog -> catalog.after(e)).build();
-            case ConsumerStopped e -> state.but().consumer(e.finding()).build();
-            case ConsumerUnverified e -> state.but().consumer(e.finding()).build();
+                state.toBuilder().catalog(catalog -> catalog.after(e)).build();
+            case ConsumerStopped e -> state.toBuilder().consumer(e.finding()).build();
+            case ConsumerUnverified e -> state.toBuilder().consumer(e.finding()).build();
             case CatalogChangeAbandoned _ ->
-                state.but().catalog(CatalogState::closed).build();
+                state.toBuilder().catalog(CatalogState::closed).build();
             case InstanceRebuildRefused e ->
-                state.but()
+                state.toBuilder()
                         .with(
                                 e.instance(),
                                 instance -> instance.recordedRebuild(e.rebuild().id()))
                         .build();
             case DiskStageReached e ->
-                state.but()
+                state.toBuilder()
                         .with(e.instance(), instance -> instance.recorded(e.step()))
                         .build();
             case InstanceLost e -> become(state, e.instance(), Membership.LOST, e.at());
             case LeaderSuspected e ->
-                state.but().suspect(Suspicion.begun(e.lastWellAt(), e.at())).build();
-            case LeaderRecovered e -> state.but().trust().leadsOn(e.timeline()).build();
+                state.toBuilder().suspect(Suspicion.begun(e.lastWellAt(), e.at())).build();
+            case LeaderRecovered e -> state.toBuilder().endSuspicion().primaryTimeline(e.timeline()).build();
             case LeaderRestartOrdered e ->
                 beginTask(
-                        state.but().restartOrdered().build(),
+                        state.toBuilder().restartOrdered().build(),
                         e.leader(),
                         InstanceTask.restartAfterCrash(e.operation(), e.at()));
             case FailoverDeferred e ->
-                state.but()
-                        .standstill(new Standstill(e.code(), e.reason(), e.at()))
+                state.toBuilder()
+                        .blocked(new FailoverBlockedReason(e.code(), e.reason(), e.at()))
                         .build();
             case FailoverRefused e ->
-                state.but()
-                        .standstill(new Standstill(e.code(), e.reason(), e.at()))
+                state.toBuilder()
+                        .blocked(new FailoverBlockedReason(e.code(), e.reason(), e.at()))
                         .build();
             case RevocationStarted e ->
                 begin(
@@ -212,7 +212,7 @@ final class Evolution {
             case LeaderPromoted e when isUnfinished(state, e.operation()) -> onPromotedAgain(state, e);
             case LeaderPromoted e ->
                 lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at())
-                        .but()
+                        .toBuilder()
                         .unfinished(state.change())
                         .build();
             case FailoverCompleted e ->
@@ -223,12 +223,12 @@ final class Evolution {
                 isUnfinished(state, e.operation())
                         ? finish(state)
                         : onFailoverAbandoned(IntegrityEvolution.on(state, e), e);
-            case StandbySetChosen e -> state.but().standbys(e.standbys()).build();
+            case StandbySetChosen e -> state.toBuilder().standbys(e.standbys()).build();
             case SwitchoverStarted e ->
                 begin(
                         IntegrityEvolution.on(state, e)
-                                .but()
-                                .rollout(rollout -> rollout.takes(e.from(), e.operation(), e.at()))
+                                .toBuilder()
+                                .rollout(rollout -> rollout.withStep(e.from(), e.operation(), e.at()))
                                 .build(),
                         LeadershipChange.Switchover.begun(e.operation(), e.epoch(), e.from(), e.to(), e.at()));
             case SwitchoverPrepared e -> withSwitchover(state, e.operation(), s -> s.prepared(e.at()));
@@ -246,39 +246,39 @@ final class Evolution {
             case MajorUpgradeStepEnded e -> MajorUpgradeEvolution.onStepEnded(state, e);
             case MajorUpgradeAdvanced e -> MajorUpgradeEvolution.onAdvanced(state, e);
             case MajorUpgradeEnded e -> state;
-            case RolloutStarted e -> state.but().begin(Rollout.begun(e)).build();
+            case RolloutStarted e -> state.toBuilder().begin(Rollout.begun(e)).build();
             case ScheduleCreated e ->
-                state.but()
+                state.toBuilder()
                         .schedule(new Schedule(e.schedule(), e.what(), e.due()))
                         .build();
             case ClockCorrected e -> RecordedTimes.shifted(ClusterState.class, state, e.by());
             case TerminationDecided e -> TerminationEvolution.on(state, e);
             case ScheduleTriggered e ->
-                TerminationEvolution.on(state, e).but().unschedule(e.schedule()).build();
-            case ScheduleCancelled e -> state.but().unschedule(e.schedule()).build();
-            case ScheduleSkipped e -> state.but().unschedule(e.schedule()).build();
+                TerminationEvolution.on(state, e).toBuilder().unschedule(e.schedule()).build();
+            case ScheduleCancelled e -> state.toBuilder().unschedule(e.schedule()).build();
+            case ScheduleSkipped e -> state.toBuilder().unschedule(e.schedule()).build();
             case InstanceReloadOrdered e -> state;
             case RolloutCompleted e -> endRollout(state, e.operation());
             case RolloutAbandoned e -> endRollout(TerminationEvolution.on(state, e), e.operation());
             case PasswordRotationStarted e ->
-                state.but()
+                state.toBuilder()
                         .rotation(Optional.of(PasswordRotation.begun(e.operation(), e.roles(), e.at())))
                         .build();
             case PasswordsDistributed e -> withRotation(state, rotation -> rotation.switched(e.operation(), e.at()));
             case PasswordRotationCompleted e -> withRotation(state, rotation -> rotation.ended(e.operation()));
             case PasswordRotationAbandoned e -> withRotation(state, rotation -> rotation.ended(e.operation()));
             case SiteSwitchAdvanced e ->
-                state.but()
+                state.toBuilder()
                         .siteSwitch(Optional.of(e.step()))
                         .epoch(e.step().epoch())
                         .build();
-            case SiteSwitchEnded _ -> state.but().siteSwitch(Optional.empty()).build();
+            case SiteSwitchEnded _ -> state.toBuilder().siteSwitch(Optional.empty()).build();
             case SiteRoleChanged e -> onSiteRoleChanged(state, e);
             case PromotionStarted e -> onPromotionStarted(state, e);
             case ClusterPaused e ->
-                state.but().paused(true).handsOff(e.handsOff().orElse(false)).build();
+                state.toBuilder().paused(true).handsOff(e.handsOff().orElse(false)).build();
             case ClusterResumed e ->
-                state.but().paused(false).handsOff(false).moveOn().build();
+                state.toBuilder().paused(false).handsOff(false).clearBlockedReasons().build();
             case CommandRefused e -> state;
             case AgentDecisionsImported e -> state.withImported(Optional.of(e.through()));
             case HandoverStarted e -> Handover.onStarted(state, e);
@@ -286,25 +286,25 @@ final class Evolution {
             case HandoverEnded e -> Handover.onEnded(state);
             case ClusterRemovalStarted e -> onRemovalStarted(state, e);
             case ClusterRemoved e ->
-                state.but()
+                state.toBuilder()
                         .retire(e.retires(), state.instances().keySet())
                         .lifecycle(Lifecycle.REMOVED)
                         .build();
-            case JournalOutdated e -> Adoption.onOutdated(state);
-            case ClusterAdopted e -> Adoption.onAdopted(state, e);
+            case JournalOutdated e -> JournalRecovery.onOutdated(state);
+            case ClusterAdopted e -> JournalRecovery.onAdopted(state, e);
         };
     }
 
     /** A name may be registered anew after its cluster was removed: the epoch and the incarnations go on, all else starts afresh. */
     private static ClusterState onRegistered(ClusterState state, ClusterRegistered e) {
         return ClusterState.unknown(state.name())
-                .but()
+                .toBuilder()
                 .lifecycle(Lifecycle.MANAGED)
                 .settings(e.settings())
-                .upstream(e.settings().inside().upstream())
+                .upstream(e.settings().databaseSettings().upstream())
                 .epoch(state.epoch())
                 .incarnations(state.incarnations())
-                .adoption(Adoption.keptFrom(state))
+                .adoption(JournalRecovery.keptFrom(state))
                 .former(state.removal()
                         .filter(Removal::deleteData)
                         .flatMap(_ -> state.system())
@@ -318,12 +318,12 @@ final class Evolution {
      * changed by the time that mode returns.
      */
     private static ClusterState onReconfigured(ClusterState state, ClusterReconfigured e) {
-        var declared = e.settings().inside().upstream();
+        var declared = e.settings().databaseSettings().upstream();
         var isBuilt = state.leader().isPresent() || state.change().isPresent();
         var upstream = isBuilt && (declared.isEmpty() || state.upstream().isEmpty()) ? state.upstream() : declared;
-        var next = state.but().settings(e.settings()).upstream(upstream).build();
+        var next = state.toBuilder().settings(e.settings()).upstream(upstream).build();
         if (!next.isQuorum()) {
-            return next.but().standbys(StandbySet.NONE).build();
+            return next.toBuilder().standbys(StandbySet.NONE).build();
         }
         var becomesStrict = state.isQuorum()
                 && !SyncPolicy.of(state.settings()).strict()
@@ -340,18 +340,18 @@ final class Evolution {
                 : leader.instance();
         var others = state.instances().values().stream()
                 .filter(instance -> instance.membership() != Membership.EXPECTED
-                        && instance.spec().mayAcknowledge())
+                        && instance.spec().mayBeSynchronous())
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(primary))
                 .toList();
-        return state.but()
+        return state.toBuilder()
                 .standbys(Zones.of(state).restrict(primary, state.quorumOf(others)))
                 .build();
     }
 
     private static ClusterState onPromotionStarted(ClusterState state, PromotionStarted e) {
         return begin(
-                state.but().upstream(Optional.empty()).build(),
+                state.toBuilder().upstream(Optional.empty()).build(),
                 new LeadershipChange.Failover(
                         e.operation(),
                         e.epoch(),
@@ -370,14 +370,14 @@ final class Evolution {
 
     private static ClusterState onSiteRoleChanged(ClusterState state, SiteRoleChanged e) {
         var settings = SitePair.recording(state.settings(), e.record());
-        return state.but()
+        return state.toBuilder()
                 .settings(settings)
-                .upstream(settings.inside().upstream())
+                .upstream(settings.databaseSettings().upstream())
                 .build();
     }
 
     private static ClusterState onInstanceAdded(ClusterState state, InstanceAdded e) {
-        return state.but()
+        return state.toBuilder()
                 .put(new InstanceState(e.instance(), Membership.EXPECTED, e.at(), Optional.empty(), Optional.empty()))
                 .build();
     }
@@ -386,7 +386,7 @@ final class Evolution {
     private static ClusterState onFailoverStarted(ClusterState state, FailoverStarted e) {
         var free = e.restored().isPresent() ? endTask(state, e.to(), e.operation()) : state;
         return begin(
-                free.but().standbys(e.standbys().orElse(StandbySet.NONE)).build(),
+                free.toBuilder().standbys(e.standbys().orElse(StandbySet.NONE)).build(),
                 new LeadershipChange.Failover(
                         e.operation(),
                         e.epoch(),
@@ -426,7 +426,7 @@ final class Evolution {
     private static ClusterState onRevocationAbandoned(ClusterState state, RevocationAbandoned e) {
         return state.change()
                 .filter(isOperation(e.operation()))
-                .map(change -> state.but().endChange().mayTry(change.subject()).build())
+                .map(change -> state.toBuilder().endChange().allowRetry(change.subject()).build())
                 .orElse(state);
     }
 
@@ -442,16 +442,16 @@ final class Evolution {
         var leader = state.leader().orElseThrow();
         return e.timeline().compareTo(leader.timeline()) <= 0
                 ? state
-                : state.but().leader(leader.withTimeline(e.timeline())).build();
+                : state.toBuilder().leader(leader.withTimeline(e.timeline())).build();
     }
 
     private static ClusterState finish(ClusterState state) {
-        return state.but().unfinished(Optional.empty()).build();
+        return state.toBuilder().unfinished(Optional.empty()).build();
     }
 
     private static ClusterState onFailoverAbandoned(ClusterState state, FailoverAbandoned e) {
         return state.change().filter(isOperation(e.operation())).isPresent()
-                ? state.but().endChange().triedInVain(e.candidate()).build()
+                ? state.toBuilder().endChange().promotionFailed(e.candidate()).build()
                 : state;
     }
 
@@ -461,7 +461,7 @@ final class Evolution {
                 .filter(isOperation(operation))
                 .map(change -> switch (change) {
                     case LeadershipChange.Switchover s ->
-                        state.but().begin(step.apply(s)).build();
+                        state.toBuilder().begin(step.apply(s)).build();
                     case LeadershipChange.Bootstrap b -> state;
                     case LeadershipChange.Revocation r -> state;
                     case LeadershipChange.Failover f -> state;
@@ -471,7 +471,7 @@ final class Evolution {
 
     private static ClusterState withStandbysOf(ClusterState state, InstanceId next) {
         return state.isQuorum() && state.leader().isPresent()
-                ? state.but()
+                ? state.toBuilder()
                         .standbys(Zones.of(state)
                                 .afterSwitchover(state.leader().get().instance(), next))
                         .build()
@@ -479,27 +479,27 @@ final class Evolution {
     }
 
     private static ClusterState onRemovalStarted(ClusterState state, ClusterRemovalStarted e) {
-        return state.but()
+        return state.toBuilder()
                 .lifecycle(Lifecycle.LEAVING)
                 .etcdMove(Optional.empty())
                 .endChange()
                 .endRollout()
                 .unscheduleAll()
                 .siteSwitch(Optional.empty())
-                .trust()
+                .endSuspicion()
                 .removal(new Removal(e.operation(), e.deleteData(), e.at()))
                 .build();
     }
 
     private static ClusterState begin(ClusterState state, LeadershipChange change) {
-        return state.but().begin(change).build();
+        return state.toBuilder().begin(change).build();
     }
 
     private static ClusterState lead(
             ClusterState state, Epoch epoch, InstanceId leader, Timeline timeline, Instant at) {
-        var next = state.but()
+        var next = state.toBuilder()
                 .endChange()
-                .trust()
+                .endSuspicion()
                 .epoch(epoch)
                 .leader(new Leadership(
                         leader, epoch, timeline, at, state.change().flatMap(LeadershipChange::inherited)))
@@ -517,7 +517,7 @@ final class Evolution {
                 .filter(change -> change instanceof LeadershipChange.Failover failover
                         && failover.restored().isPresent())
                 .isPresent();
-        var next = state.but();
+        var next = state.toBuilder();
         if (restored) {
             state.instances().keySet().forEach(id -> next.with(id, instance -> instance.become(Membership.LOST, at)));
         }
@@ -526,7 +526,7 @@ final class Evolution {
 
     private static ClusterState endChange(ClusterState state, OperationId operation) {
         return state.change().filter(isOperation(operation)).isPresent()
-                ? state.but().endChange().build()
+                ? state.toBuilder().endChange().build()
                 : state;
     }
 
@@ -535,7 +535,7 @@ final class Evolution {
     }
 
     private static ClusterState become(ClusterState state, InstanceId id, Membership membership, Instant at) {
-        return state.but().with(id, instance -> instance.become(membership, at)).build();
+        return state.toBuilder().with(id, instance -> instance.become(membership, at)).build();
     }
 
     private static ClusterState onTaskStarted(ClusterState state, InstanceTaskStarted e) {
@@ -544,34 +544,34 @@ final class Evolution {
                 e.instance(),
                 new InstanceTask(e.operation(), e.kind(), e.at(), e.restoration(), Optional.empty()));
         return e.kind() == TaskKind.RESTART
-                ? next.but()
-                        .rollout(rollout -> rollout.takes(e.instance(), e.operation(), e.at()))
+                ? next.toBuilder()
+                        .rollout(rollout -> rollout.withStep(e.instance(), e.operation(), e.at()))
                         .build()
                 : next;
     }
 
     private static ClusterState withFailure(ClusterState state, OperationId operation, String reason) {
-        return state.but().rollout(rollout -> rollout.fails(operation, reason)).build();
+        return state.toBuilder().rollout(rollout -> rollout.withFailedStep(operation, reason)).build();
     }
 
     private static ClusterState withRotation(ClusterState state, UnaryOperator<PasswordRotation> step) {
-        return state.but().rotation(state.rotation().map(step)).build();
+        return state.toBuilder().rotation(state.rotation().map(step)).build();
     }
 
     private static ClusterState endRollout(ClusterState state, OperationId operation) {
         return state.rollout()
                         .filter(rollout -> rollout.operation().equals(operation))
                         .isPresent()
-                ? state.but().endRollout().build()
+                ? state.toBuilder().endRollout().build()
                 : state;
     }
 
     private static ClusterState beginTask(ClusterState state, InstanceId id, InstanceTask task) {
-        return state.but().with(id, instance -> instance.begin(task)).build();
+        return state.toBuilder().with(id, instance -> instance.begin(task)).build();
     }
 
     private static ClusterState endTask(ClusterState state, InstanceId id, OperationId operation) {
-        return state.but()
+        return state.toBuilder()
                 .with(
                         id,
                         instance -> instance.task()

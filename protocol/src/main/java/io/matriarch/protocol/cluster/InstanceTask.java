@@ -3,7 +3,7 @@ package io.matriarch.protocol.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ public record InstanceTask(
         OperationId operation,
         TaskKind kind,
         Instant startedAt,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restoration,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreSpec> restoration,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> afterCrash) {
 
     static InstanceTask restartAfterCrash(OperationId operation, Instant startedAt) {

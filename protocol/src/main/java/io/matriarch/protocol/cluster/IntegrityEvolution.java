@@ -12,9 +12,9 @@ import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.internal.IntegrityState;
-import io.matriarch.protocol.internal.condition.OlderSentences;
+import io.matriarch.protocol.internal.condition.LegacyEventTexts;
 import io.matriarch.protocol.internal.job.SideJob;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ final class IntegrityEvolution {
     }
 
     static ClusterState on(ClusterState state, SystemRestored e) {
-        var next = state.but()
+        var next = state.toBuilder()
                 .system(e.system())
                 .former(state.system())
                 .settings(state.settings().withMajorVersion(e.majorVersion()))
@@ -78,7 +78,7 @@ final class IntegrityEvolution {
     /** The candidate of a restore to another major version may have put those data in place already. */
     static ClusterState on(ClusterState state, FailoverAbandoned e) {
         var restored = state.change().orElse(null) instanceof LeadershipChange.Failover failover
-                ? failover.restored().flatMap(Restoration::source).map(Restoration.Source::system)
+                ? failover.restored().flatMap(RestoreSpec::source).map(RestoreSpec.Source::system)
                 : Optional.<SystemIdentifier>empty();
         return restored.isEmpty() || restored.equals(state.system())
                 ? state
@@ -87,7 +87,7 @@ final class IntegrityEvolution {
 
     static ClusterState on(ClusterState state, SwitchoverStarted e) {
         boolean isClosed = e.closedPrimary()
-                .orElseGet(() -> OlderSentences.closedPrimary(e.reason().orElse("")));
+                .orElseGet(() -> LegacyEventTexts.closedPrimary(e.reason().orElse("")));
         return change(
                 state,
                 List.of(e.from()),
@@ -100,7 +100,7 @@ final class IntegrityEvolution {
 
     private static ClusterState change(
             ClusterState state, Collection<InstanceId> instances, UnaryOperator<IntegrityState> change) {
-        var next = state.but();
+        var next = state.toBuilder();
         instances.forEach(id -> next.with(id, instance -> instance.with(change.apply(instance.integrityOrNone()))));
         return next.build();
     }

@@ -8,7 +8,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import java.time.Instant;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public sealed interface LeadershipChange {
     /** The epoch of the new primary. */
     Epoch epoch();
 
-    /** The candidate; in a {@link Revocation}, the old primary. */
+    /** The candidate; in a {@link QuorumFailover}, the old primary. */
     InstanceId subject();
 
     Instant startedAt();
@@ -103,7 +103,7 @@ public sealed interface LeadershipChange {
             Instant suspectedAt,
             Instant startedAt,
             Optional<Long> revokedAt,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restored,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreSpec> restored,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SharedWal> shared,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Lsn> received,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> affirmedAt,
@@ -119,7 +119,7 @@ public sealed interface LeadershipChange {
                 Instant suspectedAt,
                 Instant startedAt,
                 Optional<Long> revokedAt,
-                Optional<Restoration> restored,
+                Optional<RestoreSpec> restored,
                 Optional<SharedWal> shared,
                 Optional<Lsn> received,
                 Optional<Long> affirmedAt) {

@@ -70,7 +70,7 @@ final class MajorUpgradeEvolution {
         if (state.majorUpgrade().isEmpty()) {
             return state;
         }
-        var next = change(state, upgrade -> advanced(upgrade, state, e)).but().epoch(e.epoch()).build();
+        var next = change(state, upgrade -> advanced(upgrade, state, e)).toBuilder().epoch(e.epoch()).build();
         return e.primary()
                 .filter(primary -> next.instance(primary.instance()).isPresent())
                 .map(primary -> lead(next, primary, e))
@@ -97,8 +97,8 @@ final class MajorUpgradeEvolution {
 
     /** No other instance is a candidate before it streams from this one. The backup repository still belongs to the system before. */
     private static ClusterState lead(ClusterState state, MajorUpgradeAdvanced.Primary primary, MajorUpgradeAdvanced e) {
-        var next = state.but()
-                .trust()
+        var next = state.toBuilder()
+                .endSuspicion()
                 .leader(new Leadership(primary.instance(), e.epoch(), primary.timeline(), e.at(), Optional.empty()));
         if (!state.system().equals(Optional.of(primary.system()))) {
             next.system(primary.system())

@@ -22,11 +22,11 @@ import java.util.stream.Collectors;
 public record Rollout(
         OperationId operation,
         Instant startedAt,
-        SortedMap<InstanceId, Turn> turns,
+        SortedMap<InstanceId, Step> turns,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestartPlan> restart) {
 
     /** Of changed parameters. */
-    public Rollout(OperationId operation, Instant startedAt, SortedMap<InstanceId, Turn> turns) {
+    public Rollout(OperationId operation, Instant startedAt, SortedMap<InstanceId, Step> turns) {
         this(operation, startedAt, turns, Optional.empty());
     }
 
@@ -41,7 +41,7 @@ public record Rollout(
      * @param times how often it was attempted
      * @param failure why it failed
      */
-    public record Turn(
+    public record Step(
             OperationId operation,
             int times,
             Instant at,
@@ -75,27 +75,27 @@ public record Rollout(
 
     /** When the last step began. */
     public Instant lastStepAt() {
-        return turns.values().stream().map(Turn::at).max(Instant::compareTo).orElse(startedAt);
+        return turns.values().stream().map(Step::at).max(Instant::compareTo).orElse(startedAt);
     }
 
-    Rollout takes(InstanceId instance, OperationId by, Instant at) {
-        var before = Optional.ofNullable(turns.get(instance)).map(Turn::times).orElse(0);
-        return with(instance, new Turn(by, before + 1, at, Optional.empty()));
+    Rollout withStep(InstanceId instance, OperationId by, Instant at) {
+        var before = Optional.ofNullable(turns.get(instance)).map(Step::times).orElse(0);
+        return with(instance, new Step(by, before + 1, at, Optional.empty()));
     }
 
     /** Marks the step with operation {@code by} as failed, if there is one. */
-    Rollout fails(OperationId by, String why) {
+    Rollout withFailedStep(OperationId by, String why) {
         var next = this;
         for (var entry : turns.entrySet()) {
             var turn = entry.getValue();
             if (turn.operation().equals(by)) {
-                next = next.with(entry.getKey(), new Turn(by, turn.times(), turn.at(), Optional.of(why)));
+                next = next.with(entry.getKey(), new Step(by, turn.times(), turn.at(), Optional.of(why)));
             }
         }
         return next;
     }
 
-    private Rollout with(InstanceId instance, Turn turn) {
+    private Rollout with(InstanceId instance, Step turn) {
         var next = new TreeMap<>(turns);
         next.put(instance, turn);
         return new Rollout(operation, startedAt, next, restart);

@@ -77,7 +77,7 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
     }
 
     /** The record once the change is complete. */
-    public StandbyRecord arrived() {
+    public StandbyRecord completed() {
         return settled(epoch, current);
     }
 
@@ -97,12 +97,12 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
     }
 
     /** Whether the primary can acknowledge no commit once these standbys have detached. */
-    public boolean isRevokedBy(Collection<InstanceId> pledged) {
-        return inForce().stream().allMatch(set -> set.isRevokedBy(pledged));
+    public boolean isFencedBy(Collection<InstanceId> detached) {
+        return inForce().stream().allMatch(set -> set.isFencedBy(detached));
     }
 
     /** A message that says how many standbys of each set have to detach, and how many can. */
-    public String arithmetic(Collection<InstanceId> pledged) {
+    public String describeDetachments(Collection<InstanceId> detached) {
         return String.join(
                 "; ",
                 inForce().stream()
@@ -113,8 +113,8 @@ public record StandbyRecord(Epoch epoch, StandbySet current, List<StandbySet> fo
                                                 set.standbys().size(),
                                                 names(set),
                                                 set.acknowledgements(),
-                                                set.pledgesNeeded(),
-                                                set.count(pledged)))
+                                                set.detachmentsNeeded(),
+                                                set.count(detached)))
                         .toList());
     }
 

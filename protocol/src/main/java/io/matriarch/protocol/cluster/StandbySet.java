@@ -61,7 +61,7 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
     }
 
     /** How many of these standbys have to detach before another instance may be promoted: n-k+1. */
-    public int pledgesNeeded() {
+    public int detachmentsNeeded() {
         return standbys.size() - acknowledgements + 1;
     }
 
@@ -71,8 +71,8 @@ public record StandbySet(int acknowledgements, SortedSet<InstanceId> standbys) {
     }
 
     /** Whether the primary can acknowledge no commit once these standbys have detached. Never true for an empty set. */
-    public boolean isRevokedBy(Collection<InstanceId> pledged) {
-        return !isEmpty() && count(pledged) >= pledgesNeeded();
+    public boolean isFencedBy(Collection<InstanceId> detached) {
+        return !isEmpty() && count(detached) >= detachmentsNeeded();
     }
 
     /** The set after a switchover: the old primary enters it, and the new one leaves it. */

@@ -8,7 +8,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.catalog.CatalogState;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.internal.drain.Termination;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteSwitch;
@@ -63,7 +63,7 @@ final class StateBuilder {
         return set(state.withFormer(next));
     }
 
-    StateBuilder adoption(Optional<Adoption> next) {
+    StateBuilder adoption(Optional<JournalRecovery> next) {
         return set(state.withAdoption(next));
     }
 
@@ -163,14 +163,14 @@ final class StateBuilder {
     }
 
     StateBuilder begin(LeadershipChange next) {
-        return set(state.withChange(Optional.of(next))).moveOn().epoch(next.epoch());
+        return set(state.withChange(Optional.of(next))).clearBlockedReasons().epoch(next.epoch());
     }
 
     StateBuilder endChange() {
         return set(state.withChange(Optional.empty()));
     }
 
-    StateBuilder leadsOn(Optional<Timeline> timeline) {
+    StateBuilder primaryTimeline(Optional<Timeline> timeline) {
         return set(state.withLeader(state.leader().map(leader -> leader.withTimeline(timeline.orElse(leader.timeline())))));
     }
 
@@ -182,7 +182,7 @@ final class StateBuilder {
         return set(state.withSuspicion(Optional.of(next)));
     }
 
-    StateBuilder trust() {
+    StateBuilder endSuspicion() {
         return set(state.with().suspicion(Optional.empty()).standstill(Optional.empty()).build());
     }
 
@@ -190,20 +190,20 @@ final class StateBuilder {
         return suspicion(Suspicion::afterRestart);
     }
 
-    StateBuilder triedInVain(InstanceId candidate) {
-        return suspicion(suspicion -> suspicion.afterTrying(candidate));
+    StateBuilder promotionFailed(InstanceId candidate) {
+        return suspicion(suspicion -> suspicion.withFailedCandidate(candidate));
     }
 
-    StateBuilder mayTry(InstanceId candidate) {
-        return suspicion(suspicion -> suspicion.beforeTrying(candidate));
+    StateBuilder allowRetry(InstanceId candidate) {
+        return suspicion(suspicion -> suspicion.withoutFailedCandidate(candidate));
     }
 
-    StateBuilder standstill(Standstill next) {
-        return set(state.withStandstill(Optional.of(next))).suspicion(suspicion -> suspicion.afterStandstill(next));
+    StateBuilder blocked(FailoverBlockedReason next) {
+        return set(state.withStandstill(Optional.of(next))).suspicion(suspicion -> suspicion.afterBlocked(next));
     }
 
-    StateBuilder moveOn() {
-        return set(state.withStandstill(Optional.empty())).suspicion(Suspicion::afterMovingOn);
+    StateBuilder clearBlockedReasons() {
+        return set(state.withStandstill(Optional.empty())).suspicion(Suspicion::withoutBlockedReasons);
     }
 
     private StateBuilder suspicion(UnaryOperator<Suspicion> step) {

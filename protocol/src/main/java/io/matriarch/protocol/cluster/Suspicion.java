@@ -21,7 +21,7 @@ public record Suspicion(
         Instant since,
         boolean restartOrdered,
         List<InstanceId> triedInVain,
-        List<Standstill> standstills) {
+        List<FailoverBlockedReason> standstills) {
 
     public Suspicion {
         triedInVain = List.copyOf(triedInVain);
@@ -33,7 +33,7 @@ public record Suspicion(
     }
 
     /** When the reason with that code was last recorded, and in which words. */
-    public Optional<Standstill> standstill(String code) {
+    public Optional<FailoverBlockedReason> blockedReason(String code) {
         return standstills.stream().filter(s -> s.code().equals(code)).findFirst();
     }
 
@@ -46,27 +46,27 @@ public record Suspicion(
         return new Suspicion(lastWellAt, since, true, triedInVain, standstills);
     }
 
-    Suspicion afterTrying(InstanceId candidate) {
+    Suspicion withFailedCandidate(InstanceId candidate) {
         var tried = new ArrayList<>(triedInVain);
         tried.remove(candidate);
         tried.add(candidate);
         return new Suspicion(lastWellAt, since, restartOrdered, tried, standstills);
     }
 
-    Suspicion beforeTrying(InstanceId candidate) {
+    Suspicion withoutFailedCandidate(InstanceId candidate) {
         var tried =
                 triedInVain.stream().filter(other -> !other.equals(candidate)).toList();
         return new Suspicion(lastWellAt, since, restartOrdered, tried, standstills);
     }
 
-    Suspicion afterStandstill(Standstill recorded) {
+    Suspicion afterBlocked(FailoverBlockedReason recorded) {
         var all = new ArrayList<>(standstills);
         all.removeIf(s -> s.code().equals(recorded.code()));
         all.add(recorded);
         return new Suspicion(lastWellAt, since, restartOrdered, triedInVain, all);
     }
 
-    Suspicion afterMovingOn() {
+    Suspicion withoutBlockedReasons() {
         return new Suspicion(lastWellAt, since, restartOrdered, triedInVain, List.of());
     }
 }

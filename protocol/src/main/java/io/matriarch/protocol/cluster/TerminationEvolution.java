@@ -33,7 +33,7 @@ final class TerminationEvolution {
         return state.rollout()
                 .filter(rollout ->
                         state.terminationDecided(rollout.operation(), false).isPresent())
-                .flatMap(rollout -> rollout.turns().values().stream().max(Comparator.comparing(Rollout.Turn::at)))
+                .flatMap(rollout -> rollout.turns().values().stream().max(Comparator.comparing(Rollout.Step::at)))
                 .map(step -> with(state, new Termination(step.operation(), false, event.at())))
                 .orElse(state);
     }

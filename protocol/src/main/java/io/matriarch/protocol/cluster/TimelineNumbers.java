@@ -47,7 +47,7 @@ public final class TimelineNumbers {
         var spent = highest > ofLeader(next) ? Optional.of(new Timeline(highest)) : Optional.<Timeline>empty();
         return spent.equals(next.spentTimeline())
                 ? next
-                : next.but().spentTimeline(spent).build();
+                : next.toBuilder().spentTimeline(spent).build();
     }
 
     private static boolean spendsANumber(ClusterState before, ClusterState next) {

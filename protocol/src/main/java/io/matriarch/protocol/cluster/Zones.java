@@ -84,7 +84,7 @@ public final class Zones {
         return state.isLedBy(primary) && !current.isEmpty()
                 ? current
                 : state.instances().values().stream()
-                        .filter(instance -> instance.spec().mayAcknowledge())
+                        .filter(instance -> instance.spec().mayBeSynchronous())
                         .map(InstanceState::id)
                         .toList();
     }

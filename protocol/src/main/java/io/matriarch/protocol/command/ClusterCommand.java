@@ -10,7 +10,7 @@ import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.Maintenance;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Instant;
 import java.util.List;
@@ -157,7 +157,7 @@ public sealed interface ClusterCommand {
      *
      * @param instance where it runs; if absent, on an instance that has the backups, preferably the primary
      */
-    record Restore(Optional<InstanceId> instance, Restoration restoration) implements ClusterCommand {}
+    record Restore(Optional<InstanceId> instance, RestoreSpec restoration) implements ClusterCommand {}
 
     /** Replace the generated passwords of the superuser, the replication role and the monitoring role. */
     record Rotate() implements ClusterCommand {}

@@ -6,7 +6,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -18,6 +18,6 @@ public record BootstrapCompleted(
         SystemIdentifier system,
         Timeline timeline,
         Instant at,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Recovered> recovered)
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryProgress> recovered)
         implements ClusterEvent {
 }

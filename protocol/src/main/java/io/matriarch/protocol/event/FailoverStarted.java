@@ -11,7 +11,7 @@ import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ public record FailoverStarted(
         List<CandidateVerdict> candidates,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<StandbySet> standbys,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> revokedAt,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restored,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreSpec> restored,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SharedWal> shared,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> affirmedAt,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PossibleLoss> possibleLoss,
@@ -67,7 +67,7 @@ public record FailoverStarted(
             List<CandidateVerdict> candidates,
             Optional<StandbySet> standbys,
             Optional<Long> revokedAt,
-            Optional<Restoration> restored,
+            Optional<RestoreSpec> restored,
             Optional<SharedWal> shared,
             Optional<Long> affirmedAt,
             Optional<PossibleLoss> possibleLoss,
@@ -131,7 +131,7 @@ public record FailoverStarted(
             List<CandidateVerdict> candidates,
             Optional<StandbySet> standbys,
             Optional<Long> revokedAt,
-            Optional<Restoration> restored,
+            Optional<RestoreSpec> restored,
             Optional<SharedWal> shared,
             Optional<Long> affirmedAt,
             Instant at) {
@@ -160,7 +160,7 @@ public record FailoverStarted(
     }
 
     /** The same with the WAL that the candidate has from the old primary. */
-    public FailoverStarted having(Optional<SharedWal> wal) {
+    public FailoverStarted withSharedWal(Optional<SharedWal> wal) {
         return with(wal, affirmedAt);
     }
 

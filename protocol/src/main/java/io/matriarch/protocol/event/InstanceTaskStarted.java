@@ -3,7 +3,7 @@ package io.matriarch.protocol.event;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ public record InstanceTaskStarted(
         InstanceId instance,
         TaskKind kind,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> reason,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restoration> restoration,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreSpec> restoration,
         Instant at)
         implements ClusterEvent {
 
@@ -29,7 +29,7 @@ public record InstanceTaskStarted(
 
     /** A point-in-time recovery in a separate data directory. */
     public static InstanceTaskStarted restore(
-            OperationId operation, InstanceId instance, Restoration restoration, Instant at) {
+            OperationId operation, InstanceId instance, RestoreSpec restoration, Instant at) {
         return new InstanceTaskStarted(
                 operation, instance, TaskKind.RESTORE, Optional.empty(), Optional.of(restoration), at);
     }

@@ -11,7 +11,7 @@ import io.matriarch.protocol.cluster.Suspicion;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public record DecisionInputs(
         Observed observed,
         Optional<ZonePolicy> zones,
         Optional<Integer> syncNodeCount,
-        Optional<GivenUp> givenUp,
+        Optional<DiscardableWal> givenUp,
         Optional<MajorUpgrade> majorUpgrade,
         Optional<Duration> failoverDelay)
         implements DecisionInputsBuilder.With {

@@ -134,7 +134,7 @@ public record Observed(Instant since, Key key, Epoch recordedEpoch, List<Node> n
             Optional<PostgresReport.Upstream> upstream,
             Optional<String> failure,
             Optional<Long> freeBytes,
-            Optional<AgentReport.Ailment> ailment,
+            Optional<AgentReport.HealthCondition> ailment,
             Optional<InstanceId> failsafeFor,
             Optional<HostProbe> probe,
             Optional<SlotReport> slots) {}

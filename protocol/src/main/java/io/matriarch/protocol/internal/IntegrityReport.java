@@ -5,7 +5,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.backup.ArchiveHealth;
 import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobStatus;
-import io.matriarch.protocol.internal.job.Preparation;
+import io.matriarch.protocol.internal.job.JobPreparation;
 import io.matriarch.protocol.internal.sync.DurabilityReport;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,7 @@ public record IntegrityReport(
         Optional<String> pageDamage,
         Optional<ArchiveHealth> archive,
         List<JobStatus> jobs,
-        List<Preparation> prepared,
+        List<JobPreparation> prepared,
         Optional<Software> software,
         Optional<DurabilityReport> durability) {
 
@@ -38,7 +38,7 @@ public record IntegrityReport(
             Optional<String> pageDamage,
             Optional<ArchiveHealth> archive,
             List<JobStatus> jobs,
-            List<Preparation> prepared) {
+            List<JobPreparation> prepared) {
         this(pageDamage, archive, jobs, prepared, Optional.empty(), Optional.empty());
     }
 

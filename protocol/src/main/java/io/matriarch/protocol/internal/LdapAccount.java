@@ -19,7 +19,7 @@ public final class LdapAccount {
     }
 
     public static boolean isUsedIn(ClusterSettings settings) {
-        return settings.inside().access().stream()
+        return settings.databaseSettings().access().stream()
                 .flatMap(access -> access.rules().stream())
                 .flatMap(rule -> rule.lines().stream())
                 .anyMatch(LdapAccount::isUsedBy);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import java.util.Optional;
 
 /**
@@ -21,10 +21,10 @@ public record RecordedHistory(
         Timeline timeline,
         Optional<Lsn> reliedOn,
         Optional<SystemIdentifier> replaces,
-        Optional<GivenUp> givenUp,
+        Optional<DiscardableWal> givenUp,
         Optional<Boolean> standbyCluster) {
 
-    public static RecordedHistory ofStandbyCluster(Optional<GivenUp> givenUp) {
+    public static RecordedHistory ofStandbyCluster(Optional<DiscardableWal> givenUp) {
         return new RecordedHistory(new Timeline(1), Optional.empty(), Optional.empty(), givenUp, Optional.of(true));
     }
 

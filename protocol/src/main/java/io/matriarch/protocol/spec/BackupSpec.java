@@ -76,7 +76,7 @@ public record BackupSpec(
     }
 
     /** Whether the first backup is taken automatically. */
-    public boolean beginsByItself() {
+    public boolean takesFirstBackup() {
         return first.orElse(true);
     }
 

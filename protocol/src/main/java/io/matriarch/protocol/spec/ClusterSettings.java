@@ -56,8 +56,8 @@ public record ClusterSettings(
         List<RoleSpec> roles,
         List<DatabaseSpec> databases,
         List<String> etcdEndpoints,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Periphery> periphery,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Interior> interior,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SidecarSettings> periphery,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DatabaseSettings> interior,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> safeguard,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> named)
         implements ClusterSettingsBuilder.With {
@@ -94,32 +94,32 @@ public record ClusterSettings(
     }
 
     /** The sidecar settings. */
-    public Periphery around() {
-        return periphery.orElse(Periphery.NONE);
+    public SidecarSettings sidecars() {
+        return periphery.orElse(SidecarSettings.NONE);
     }
 
     /** The declared roles, and those that sidecars log in as. */
     public List<RoleSpec> allRoles() {
-        var needed = around().metrics().stream()
+        var needed = sidecars().metrics().stream()
                 .map(_ -> MetricsSpec.ROLE)
                 .filter(ours -> role(ours.name()).isEmpty());
         return Stream.concat(roles.stream(), needed).toList();
     }
 
     /** The database settings besides roles and databases. */
-    public Interior inside() {
-        return interior.orElse(Interior.NONE);
+    public DatabaseSettings databaseSettings() {
+        return interior.orElse(DatabaseSettings.NONE);
     }
 
     /**
      * A digest of all that these settings say of PostgreSQL's configuration, by which a server reports which settings
      * it has loaded. Running agents compare it, so the digested text must not change.
      */
-    public String parameterMark() {
-        return mark(parameters + " archived=" + around().backups().isPresent()
-                + inside().tuning().map(TuningSpec::toString).orElse("")
-                + around().listen().map(" listens=%s"::formatted).orElse("")
-                + (usesTls() ? " tls" : "") + (inside().runsWorkers() ? "" : " no workers")
+    public String parameterDigest() {
+        return digest(parameters + " archived=" + sidecars().backups().isPresent()
+                + databaseSettings().tuning().map(TuningSpec::toString).orElse("")
+                + sidecars().listen().map(" listens=%s"::formatted).orElse("")
+                + (usesTls() ? " tls" : "") + (databaseSettings().runsWorkers() ? "" : " no workers")
                 + new DefaultParameters(this).mark());
     }
 
@@ -127,31 +127,31 @@ public record ClusterSettings(
      * The same for roles, databases, privileges and access rules. It digests {@code toString()} of their records, so
      * the names and the order of their components must not change.
      */
-    public String contentsMark() {
-        var askers = askers();
-        return mark(List.of(allRoles(), databases, inside())
-                + (askers.isEmpty() ? "" : askers.toString())
+    public String databaseObjectsDigest() {
+        var poolerAuthUsers = poolerAuthUsers();
+        return digest(List.of(allRoles(), databases, databaseSettings())
+                + (poolerAuthUsers.isEmpty() ? "" : poolerAuthUsers.toString())
                 + declared(NamedSetting.OPTIONAL_EXTENSIONS).orElse("")
                 + declared(NamedSetting.PASSWORD_METHOD).orElse(""));
     }
 
     /** The extensions that its hosts have to have, whether or not a database has them. */
     public SortedSet<String> extensions() {
-        var extensions = new TreeSet<>(around().extensions().orElse(List.of()));
+        var extensions = new TreeSet<>(sidecars().extensions().orElse(List.of()));
         databases.forEach(database -> extensions.addAll(database.extensions()));
         return extensions;
     }
 
     /** PgBouncer's {@code auth_user} for each database that has one. The others admit only declared roles. */
-    public SortedMap<DatabaseName, RoleName> askers() {
-        var askers = new TreeMap<DatabaseName, RoleName>();
-        around().pooler().stream()
+    public SortedMap<DatabaseName, RoleName> poolerAuthUsers() {
+        var poolerAuthUsers = new TreeMap<DatabaseName, RoleName>();
+        sidecars().pooler().stream()
                 .flatMap(pooler -> pooler.databases().stream())
-                .forEach(database -> database.asker().ifPresent(role -> askers.put(database.name(), role)));
-        return askers;
+                .forEach(database -> database.asker().ifPresent(role -> poolerAuthUsers.put(database.name(), role)));
+        return poolerAuthUsers;
     }
 
-    private static String mark(String text) {
+    private static String digest(String text) {
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
@@ -184,7 +184,7 @@ public record ClusterSettings(
     }
 
     /** These settings with other bounds on outage and loss. */
-    public ClusterSettings withBounds(Duration otherRto, long otherRpoBytes) {
+    public ClusterSettings withRtoAndRpo(Duration otherRto, long otherRpoBytes) {
         return with().rto(otherRto).rpoBytes(otherRpoBytes).build();
     }
 
@@ -193,11 +193,11 @@ public record ClusterSettings(
         return withMajorVersion(Optional.of(major));
     }
 
-    public ClusterSettings withPeriphery(Periphery other) {
+    public ClusterSettings withPeriphery(SidecarSettings other) {
         return withPeriphery(Optional.of(other));
     }
 
-    public ClusterSettings withInterior(Interior other) {
+    public ClusterSettings withInterior(DatabaseSettings other) {
         return withInterior(Optional.of(other));
     }
 
@@ -246,15 +246,15 @@ public record ClusterSettings(
      * These settings with the dates that {@code before} has for its drops and password expiries, which count from their
      * first declaration. An expiry that has passed starts again, as does that of a newer password.
      */
-    public ClusterSettings asDated(ClusterSettings before, Instant now) {
+    public ClusterSettings keepingDatesOf(ClusterSettings before, Instant now) {
         var dated = withRoles(roles.stream()
                 .map(role -> before.role(role.name())
                         .filter(former -> former.passwordRevision() >= role.passwordRevision())
-                        .map(former -> role.mapDetails(details -> details.asDated(former.more(), now)))
+                        .map(former -> role.mapDetails(details -> details.keepingDatesOf(former.detailsOrNone(), now)))
                         .orElse(role))
                 .toList());
-        return interior.isPresent() || !before.inside().runsWorkers()
-                ? dated.withInterior(inside().asDated(before.inside()))
+        return interior.isPresent() || !before.databaseSettings().runsWorkers()
+                ? dated.withInterior(databaseSettings().keepingDatesOf(before.databaseSettings()))
                 : dated;
     }
 
@@ -263,6 +263,6 @@ public record ClusterSettings(
         var dated = withRoles(roles.stream()
                 .map(role -> role.mapDetails(details -> details.datedAt(now)))
                 .toList());
-        return interior.map(inside -> dated.withInterior(inside.datedAt(now))).orElse(dated);
+        return interior.map(databaseSettings -> dated.withInterior(databaseSettings.datedAt(now))).orElse(dated);
     }
 }

@@ -94,7 +94,7 @@ public record DatabaseDetails(
             Optional<String> tablespace,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> baseline) {
 
-        public static final Creation USUAL = new Creation(Optional.empty(), Optional.empty(), Optional.empty());
+        public static final Creation DEFAULT = new Creation(Optional.empty(), Optional.empty(), Optional.empty());
 
         /** As PostgreSQL calls them. */
         public enum Strategy {

@@ -33,7 +33,7 @@ public record DatabaseSpec(
     }
 
     /** The details, or their defaults. */
-    public DatabaseDetails more() {
+    public DatabaseDetails detailsOrNone() {
         return details.orElse(DatabaseDetails.NONE);
     }
 }

@@ -20,7 +20,7 @@ public enum DeclaredRole {
     DELAYED;
 
     /** Whether an instance declared so may ever be promoted. */
-    public boolean mayLead() {
+    public boolean mayBePromoted() {
         return switch (this) {
             case PRIMARY, REPLICA -> true;
             case OFFLINE, DELAYED -> false;
@@ -30,7 +30,7 @@ public enum DeclaredRole {
     /** The replay delay of an instance with this role and these tags; empty if it has none. */
     public Optional<Duration> delay(InstanceTags tags) {
         return switch (this) {
-            case DELAYED -> Optional.of(tags.delay().orElse(InstanceTags.USUAL_DELAY));
+            case DELAYED -> Optional.of(tags.delay().orElse(InstanceTags.DEFAULT_DELAY));
             case PRIMARY, REPLICA, OFFLINE -> Optional.empty();
         };
     }

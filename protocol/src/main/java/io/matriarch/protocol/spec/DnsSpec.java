@@ -14,7 +14,7 @@ import java.util.Optional;
 public record DnsSpec(String suffix, Target target, Optional<NodeAddress> fixed) {
 
     /** The default. */
-    public static final DnsSpec USUAL = new DnsSpec("", Target.AUTO, Optional.empty());
+    public static final DnsSpec DEFAULT = new DnsSpec("", Target.AUTO, Optional.empty());
 
     /** What the name of a cluster resolves to. */
     public enum Target {

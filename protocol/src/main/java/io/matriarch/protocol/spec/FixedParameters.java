@@ -10,7 +10,7 @@ import java.util.TreeSet;
 public final class FixedParameters {
 
     /** Declaring one of these is an error: the agent sets them for each instance. */
-    private static final SortedSet<String> OF_THE_INSTANCE = set(
+    private static final SortedSet<String> FORBIDDEN = set(
             "cluster_name",
             "config_file",
             "data_directory",
@@ -36,7 +36,7 @@ public final class FixedParameters {
             "unix_socket_directories");
 
     /** Many templates have these, so a declared value is ignored. Matriarch sets them in other ways. */
-    private static final SortedSet<String> DECIDED = set(
+    private static final SortedSet<String> IGNORED = set(
             "archive_cleanup_command",
             "fsync",
             "full_page_writes",
@@ -50,18 +50,18 @@ public final class FixedParameters {
     private FixedParameters() {}
 
     /** Whether declaring it is an error. */
-    public static boolean isOfTheInstance(String name) {
-        return OF_THE_INSTANCE.contains(lower(name));
+    public static boolean isForbidden(String name) {
+        return FORBIDDEN.contains(lower(name));
     }
 
     /** Whether a declared value is ignored. */
-    public static boolean isDecided(String name) {
-        return DECIDED.contains(lower(name));
+    public static boolean isIgnored(String name) {
+        return IGNORED.contains(lower(name));
     }
 
     /** Whether it is either of these. */
     public static boolean contains(String name) {
-        return isOfTheInstance(name) || isDecided(name);
+        return isForbidden(name) || isIgnored(name);
     }
 
     private static String lower(String name) {

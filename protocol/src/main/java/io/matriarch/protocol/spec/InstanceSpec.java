@@ -20,7 +20,7 @@ public record InstanceSpec(
         NodeAddress address,
         DeclaredRole role,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceTags> tags,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<OwnSettings> own) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceOverrides> own) {
 
     /** Without tags. */
     public InstanceSpec(InstanceId id, NodeAddress address, DeclaredRole role) {
@@ -38,7 +38,7 @@ public record InstanceSpec(
     }
 
     /** The same with other settings of its own. */
-    public InstanceSpec with(Optional<OwnSettings> other) {
+    public InstanceSpec with(Optional<InstanceOverrides> other) {
         return new InstanceSpec(id, address, role, tags, other);
     }
 
@@ -65,25 +65,25 @@ public record InstanceSpec(
     }
 
     /** Whether it may ever be promoted. */
-    public boolean mayLead() {
-        return role.mayLead() && !patroni().nofailover();
+    public boolean mayBePromoted() {
+        return role.mayBePromoted() && !patroni().nofailover();
     }
 
     /**
      * Whether it may be a synchronous standby. Tags can forbid that, and a delayed standby never is one, because it may
      * need its whole delay to follow a new primary.
      */
-    public boolean mayAcknowledge() {
+    public boolean mayBeSynchronous() {
         return delay().isEmpty() && !patroni().nosync() && patroni().syncPriority() > 0;
     }
 
     /** Among standbys with the same WAL, the one with the highest priority is promoted. */
     public int priority() {
-        return patroni().priority().orElse(PatroniTags.USUAL_PRIORITY);
+        return patroni().priority().orElse(PatroniTags.DEFAULT_PRIORITY);
     }
 
     /** Whether it has the role and the tags of {@code other}. */
-    public boolean isUsedAs(InstanceSpec other) {
+    public boolean hasRoleAndTagsOf(InstanceSpec other) {
         return role == other.role() && tags.equals(other.tags());
     }
 
@@ -91,8 +91,8 @@ public record InstanceSpec(
      * This instance with the role, tags and settings of {@code other}. If both roles are promotable it keeps its own,
      * which only names the first primary.
      */
-    public InstanceSpec usedAs(InstanceSpec other) {
-        var next = role.mayLead() && other.role().mayLead() ? role : other.role();
+    public InstanceSpec redeclaredAs(InstanceSpec other) {
+        var next = role.mayBePromoted() && other.role().mayBePromoted() ? role : other.role();
         return new InstanceSpec(id, address, next, other.tags(), other.own());
     }
 }

@@ -25,7 +25,7 @@ public record InstanceTags(
     public static final int DEFAULT_WEIGHT = 100;
 
     /** Time enough to notice a mistake and to pause the replay before it. */
-    public static final Duration USUAL_DELAY = Duration.ofHours(1);
+    public static final Duration DEFAULT_DELAY = Duration.ofHours(1);
 
     /** The defaults. */
     public static final InstanceTags NONE = new InstanceTags(false, DEFAULT_WEIGHT);

@@ -42,7 +42,7 @@ public record ListenSpec(List<String> addresses) {
     }
 
     /** Whether it has the placeholder for the virtual IP. */
-    public boolean hasVirtual() {
+    public boolean hasVirtualIp() {
         return addresses.contains(VIRTUAL);
     }
 

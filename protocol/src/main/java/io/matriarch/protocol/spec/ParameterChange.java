@@ -78,16 +78,16 @@ public record ParameterChange(List<String> names) {
         var names = new TreeSet<>(present.keySet());
         names.addAll(next.keySet());
         names.removeIf(name -> Objects.equals(present.get(name), next.get(name)));
-        if (before.around().backups().isPresent() != after.around().backups().isPresent()) {
+        if (before.sidecars().backups().isPresent() != after.sidecars().backups().isPresent()) {
             names.add("archive_mode");
         }
-        if (!before.around().listen().equals(after.around().listen())) {
+        if (!before.sidecars().listen().equals(after.sidecars().listen())) {
             names.add("listen_addresses");
         }
         if (before.usesTls() != after.usesTls()) {
             names.add("ssl");
         }
-        if (!before.inside().tuning().equals(after.inside().tuning())) {
+        if (!before.databaseSettings().tuning().equals(after.databaseSettings().tuning())) {
             TuningSpec.READ_AT_START.stream()
                     .filter(name -> !after.parameters().containsKey(name))
                     .forEach(names::add);

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * @param nosync it is never a synchronous standby
  * @param clonefrom while it streams, other members are cloned from it instead of the primary
  * @param replicatefrom the member that it streams from while both are healthy; otherwise the primary
- * @param priority among standbys with the same WAL, the one with the highest is promoted; {@link #USUAL_PRIORITY} if
+ * @param priority among standbys with the same WAL, the one with the highest is promoted; {@link #DEFAULT_PRIORITY} if
  *     absent
  * @param others the user's own tags, such as {@code datacenter: east}
  * @param typed which of {@code others} are booleans or numbers; their text is valid JSON
@@ -39,7 +39,7 @@ public record PatroniTags(
         implements PatroniTagsBuilder.With {
 
     /** Patroni's default. */
-    public static final int USUAL_PRIORITY = 1;
+    public static final int DEFAULT_PRIORITY = 1;
 
     /** None of them. */
     public static final PatroniTags NONE = new PatroniTags(false, false, false, false, Optional.empty());
@@ -77,7 +77,7 @@ public record PatroniTags(
         return others.map(all -> all.get("sync_priority"))
                 .filter(text -> text.matches("[0-9]{1,4}"))
                 .map(Integer::parseInt)
-                .orElse(USUAL_PRIORITY);
+                .orElse(DEFAULT_PRIORITY);
     }
 
     /** Whether it replays WAL from the archive only; it is then also {@code nofailover} and {@code nosync}. A string of this name, as earlier releases stored it, has no effect. */

@@ -66,7 +66,7 @@ public record RoleDetails(
     /**
      * The same with the expiry of {@code before}, if the number of days is unchanged and that expiry has not passed.
      */
-    RoleDetails asDated(RoleDetails before, Instant now) {
+    RoleDetails keepingDatesOf(RoleDetails before, Instant now) {
         return validUntil.isEmpty()
                         && expireInDays.isPresent()
                         && expireInDays.equals(before.expireInDays)

@@ -68,7 +68,7 @@ public record RoleSpec(
     }
 
     /** The details, or their defaults. */
-    public RoleDetails more() {
+    public RoleDetails detailsOrNone() {
         return details.orElse(RoleDetails.NONE);
     }
 

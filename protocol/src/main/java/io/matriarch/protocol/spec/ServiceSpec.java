@@ -38,7 +38,7 @@ public record ServiceSpec(
     public static final String ALL = "[]";
 
     /** The default for each member. */
-    public static final int USUAL_CONNECTIONS = 5000;
+    public static final int DEFAULT_MAX_CONNECTIONS = 5000;
 
     public ServiceSpec {
         Require.that(suffix.matches("[a-zA-Z0-9_-]{1,63}"), "'%s': a service suffix must be a single word", suffix);

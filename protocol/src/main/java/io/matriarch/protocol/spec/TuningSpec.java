@@ -14,7 +14,7 @@ import java.util.List;
 public record TuningSpec(Kind kind, double bufferShare) {
 
     /** Pigsty's default. */
-    public static final TuningSpec USUAL = new TuningSpec(Kind.OLTP, 0.25);
+    public static final TuningSpec DEFAULT = new TuningSpec(Kind.OLTP, 0.25);
 
     /** Those of its parameters that PostgreSQL reads only when it starts. */
     public static final List<String> READ_AT_START = List.of("max_connections", "shared_buffers");

@@ -2,7 +2,7 @@ package io.matriarch.protocol.upgrade;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.internal.condition.DataMismatch;
-import io.matriarch.protocol.internal.condition.OlderSentences;
+import io.matriarch.protocol.internal.condition.LegacyEventTexts;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,7 +71,7 @@ public record StepResult(
     }
 
     private Optional<DataMismatch> found() {
-        return mismatchKind.or(() -> failure.flatMap(OlderSentences::mismatchKind));
+        return mismatchKind.or(() -> failure.flatMap(LegacyEventTexts::mismatchKind));
     }
 
     public static StepResult failed(UpgradeStep step, String why) {

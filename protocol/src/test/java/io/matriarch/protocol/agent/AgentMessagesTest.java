@@ -18,7 +18,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
 import io.matriarch.protocol.internal.drain.DrainOrder;
@@ -29,7 +29,7 @@ import io.matriarch.protocol.internal.slot.ConsumerFinding;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
@@ -60,8 +60,8 @@ class AgentMessagesTest {
     private static final OperationId OPERATION = new OperationId("op-1");
     private static final Optional<SystemIdentifier> SYSTEM = Optional.of(new SystemIdentifier("7268616322854375442"));
 
-    private static final Appeal APPEAL =
-            new Appeal(FIRST, new Epoch(3), Long.MIN_VALUE, -17, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
+    private static final FailsafeRequest APPEAL =
+            new FailsafeRequest(FIRST, new Epoch(3), Long.MIN_VALUE, -17, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
 
     static Stream<ToAgent> requests() {
         return Stream.concat(
@@ -109,9 +109,9 @@ class AgentMessagesTest {
                         .map(work -> new ToAgent.Perform(OPERATION, new Epoch(3), work, restorationFor(work))));
     }
 
-    private static Optional<Restoration> restorationFor(ToAgent.Work work) {
+    private static Optional<RestoreSpec> restorationFor(ToAgent.Work work) {
         return work == ToAgent.Work.RESTORE
-                ? Optional.of(Restoration.to(new RecoveryTarget.RestorePoint("before")))
+                ? Optional.of(RestoreSpec.to(new RecoveryTarget.RestorePoint("before")))
                 : Optional.empty();
     }
 
@@ -141,7 +141,7 @@ class AgentMessagesTest {
                 new FromAgent.Upgrade(
                         new UpgradeMessage.Answer(OPERATION, StepResult.failed(UpgradeStep.LINK, "no space"))),
                 new FromAgent.Reconnected(7, Reconnection.unknown("timed out")),
-                new FromAgent.CatalogRead(7, Catalog.unknown("timed out")),
+                new FromAgent.CatalogRead(7, BackupCatalog.unknown("timed out")),
                 new FromAgent.DriftFound(
                         7, new DriftReport(List.of("role app: CREATE ROLE"), Optional.of("no answer"))));
     }

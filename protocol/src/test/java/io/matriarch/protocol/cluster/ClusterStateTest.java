@@ -265,8 +265,8 @@ class ClusterStateTest {
     @Test
     void forgetsWhoseAcknowledgementsCountedOnceWritesWaitForNobody() {
         var settings = running().settings();
-        var async = settings.withBounds(settings.rto(), 1);
-        var quorum = settings.withBounds(settings.rto(), 0);
+        var async = settings.withRtoAndRpo(settings.rto(), 1);
+        var quorum = settings.withRtoAndRpo(settings.rto(), 0);
         var counting = running()
                 .evolve(new ClusterReconfigured(quorum, T))
                 .evolve(new StandbySetChosen(new Epoch(1), StandbySet.of(List.of(SECOND)), "streams", T));

@@ -27,7 +27,7 @@ class StandbyRecordTest {
 
         assertThat(record.inForce()).containsExactly(TWO_AND_THREE, ANY_OF_THREE, THREE_AND_FOUR);
         assertThat(record.isSettled()).isFalse();
-        assertThat(record.arrived()).isEqualTo(StandbyRecord.settled(FIRST, THREE_AND_FOUR));
+        assertThat(record.completed()).isEqualTo(StandbyRecord.settled(FIRST, THREE_AND_FOUR));
     }
 
     @Test
@@ -36,9 +36,9 @@ class StandbyRecordTest {
         var left = StandbyRecord.settled(FIRST, set(2)).leftBy(LEADER, successor);
         var record = StandbyRecord.succeeding(Optional.of(left), SECOND, set(3));
 
-        assertThat(record.isRevokedBy(ids(3))).isFalse();
-        assertThat(record.isRevokedBy(ids(1))).isFalse();
-        assertThat(record.isRevokedBy(ids(1, 3))).isTrue();
+        assertThat(record.isFencedBy(ids(3))).isFalse();
+        assertThat(record.isFencedBy(ids(1))).isFalse();
+        assertThat(record.isFencedBy(ids(1, 3))).isTrue();
         assertThat(record.towards(THREE_AND_FOUR, successor).inForce())
                 .as("the successor's PostgreSQL never counts the old primary")
                 .containsExactly(left.current(), set(3), THREE_AND_FOUR);
@@ -59,8 +59,8 @@ class StandbyRecordTest {
     void whoComesMayBeCountedByWhoKnowsOnlyTheLesserNumber() {
         var record = StandbyRecord.settled(FIRST, TWO_AND_THREE).towards(set(2, 3, 4), LEADER);
 
-        assertThat(record.isRevokedBy(ids(2, 3))).isFalse();
-        assertThat(record.isRevokedBy(ids(2, 3, 4))).isTrue();
+        assertThat(record.isFencedBy(ids(2, 3))).isFalse();
+        assertThat(record.isFencedBy(ids(2, 3, 4))).isTrue();
     }
 
     @Test
@@ -76,18 +76,18 @@ class StandbyRecordTest {
     void aRevocationHasToSatisfyEverySetInForce() {
         var record = StandbyRecord.settled(FIRST, TWO_AND_THREE).towards(THREE_AND_FOUR, LEADER);
 
-        assertThat(record.isRevokedBy(ids(2, 3))).isFalse();
-        assertThat(record.isRevokedBy(ids(3, 4))).isFalse();
-        assertThat(record.isRevokedBy(ids(2, 3, 4))).isTrue();
-        assertThat(record.arrived().isRevokedBy(ids(3, 4))).isTrue();
+        assertThat(record.isFencedBy(ids(2, 3))).isFalse();
+        assertThat(record.isFencedBy(ids(3, 4))).isFalse();
+        assertThat(record.isFencedBy(ids(2, 3, 4))).isTrue();
+        assertThat(record.completed().isFencedBy(ids(3, 4))).isTrue();
     }
 
     @Test
     void nobodyTakesOverWhileTheLeaderMayStillWaitForNobody() {
         var record = StandbyRecord.settled(FIRST, StandbySet.NONE).towards(TWO_AND_THREE, LEADER);
 
-        assertThat(record.isRevokedBy(ids(2, 3))).isFalse();
-        assertThat(record.arithmetic(ids(2, 3))).contains("has run without a synchronous standby");
+        assertThat(record.isFencedBy(ids(2, 3))).isFalse();
+        assertThat(record.describeDetachments(ids(2, 3))).contains("has run without a synchronous standby");
     }
 
     @Test
@@ -104,12 +104,12 @@ class StandbyRecordTest {
         var after = StandbyRecord.succeeding(Optional.empty(), SECOND, TWO_AND_THREE);
 
         assertThat(after.inForce()).containsExactly(StandbySet.NONE, TWO_AND_THREE);
-        assertThat(after.isRevokedBy(ids(2, 3))).isFalse();
+        assertThat(after.isFencedBy(ids(2, 3))).isFalse();
     }
 
     @Test
     void saysHowManyPledgesAreNeededAndHowManyThereAre() {
-        assertThat(StandbyRecord.settled(FIRST, set(2, 3, 4)).arithmetic(ids(3)))
+        assertThat(StandbyRecord.settled(FIRST, set(2, 3, 4)).describeDetachments(ids(3)))
                 .isEqualTo(
                         "of 3 synchronous standbys (herd-2, herd-3, herd-4), 2 must acknowledge each commit, so n-k+1 = 2 must detach; 1 can");
     }

@@ -23,7 +23,7 @@ class StandbySetTest {
         var set = StandbySet.of(instances(standbys));
 
         assertThat(set.acknowledgements()).isEqualTo(acknowledgements);
-        assertThat(set.pledgesNeeded()).isEqualTo(pledges);
+        assertThat(set.detachmentsNeeded()).isEqualTo(pledges);
     }
 
     /** What the whole mode rests on: n and k may be any, bits say who is among them. */
@@ -37,7 +37,7 @@ class StandbySetTest {
         var pledged = some(n, pledging);
         var acknowledged = some(n, acknowledging);
 
-        if (set.isRevokedBy(pledged) && acknowledged.size() >= set.acknowledgements()) {
+        if (set.isFencedBy(pledged) && acknowledged.size() >= set.acknowledgements()) {
             assertThat(pledged).containsAnyElementsOf(acknowledged);
         }
     }
@@ -46,8 +46,8 @@ class StandbySetTest {
     void onePledgeShortRevokesNothing() {
         var set = StandbySet.of(instances(3));
 
-        assertThat(set.isRevokedBy(instances(2))).isTrue();
-        assertThat(set.isRevokedBy(instances(1))).isFalse();
+        assertThat(set.isFencedBy(instances(2))).isTrue();
+        assertThat(set.isFencedBy(instances(1))).isFalse();
     }
 
     @Test
@@ -60,7 +60,7 @@ class StandbySetTest {
 
     @Test
     void aLeaderThatWaitsForNobodyIsNeverRevoked() {
-        assertThat(StandbySet.NONE.isRevokedBy(instances(9))).isFalse();
+        assertThat(StandbySet.NONE.isFencedBy(instances(9))).isFalse();
     }
 
     @Test

@@ -66,10 +66,10 @@ public final class DeterminismCheck {
                     plan,
                     seed,
                     History.Precision.WORDS,
-                    (at, happening) -> here.add(Dictation.line(at, happening.toString())));
+                    (at, traceEvent) -> here.add(DigestOutput.line(at, traceEvent.toString())));
             var there = run.lines().stream()
-                    .filter(line -> line.startsWith(Dictation.HAPPENING))
-                    .map(line -> line.substring(Dictation.HAPPENING.length()))
+                    .filter(line -> line.startsWith(DigestOutput.HAPPENING))
+                    .map(line -> line.substring(DigestOutput.HAPPENING.length()))
                     .toList();
             return Difference.between(here, there);
         }

@@ -12,7 +12,7 @@ import java.util.List;
  */
 public final class JvmProcess implements OtherJvm {
 
-    private static final int LAST_WORDS = 20;
+    private static final int ERROR_LINES = 20;
 
     private final String main;
     private final List<String> arguments;
@@ -63,7 +63,7 @@ public final class JvmProcess implements OtherJvm {
                 throw new IOException("the second JVM exited with code %d: %s"
                         .formatted(
                                 exit,
-                                String.join("\n", said.subList(Math.max(0, said.size() - LAST_WORDS), said.size()))));
+                                String.join("\n", said.subList(Math.max(0, said.size() - ERROR_LINES), said.size()))));
             }
             return Files.readAllLines(output);
         }

@@ -202,10 +202,10 @@ public enum FaultKind {
     private final double mostSeconds;
 
     @SuppressWarnings("ImmutableEnumChecker") // a stateless function
-    private final Function<Draw, Fault> drawn;
+    private final Function<FaultRandom, Fault> drawn;
 
     /** An instantaneous fault. */
-    FaultKind(FaultArea area, Class<? extends Fault> type, Function<Draw, Fault> drawn) {
+    FaultKind(FaultArea area, Class<? extends Fault> type, Function<FaultRandom, Fault> drawn) {
         this(area, type, 0, 0, drawn);
     }
 
@@ -215,7 +215,7 @@ public enum FaultKind {
             Class<? extends Fault> type,
             double leastSeconds,
             double mostSeconds,
-            Function<Draw, Fault> drawn) {
+            Function<FaultRandom, Fault> drawn) {
         this.area = area;
         this.type = type;
         this.leastSeconds = leastSeconds;
@@ -259,11 +259,11 @@ public enum FaultKind {
         return Fault.Unattended.class.isAssignableFrom(type);
     }
 
-    Fault draw(Draw draw) {
+    Fault draw(FaultRandom draw) {
         return drawn.apply(draw);
     }
 
-    Duration drawLength(Draw draw) {
+    Duration drawLength(FaultRandom draw) {
         return lasts() ? draw.length(leastSeconds, mostSeconds) : Duration.ZERO;
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.fault;
 
 import io.matriarch.simulator.fault.internal.OperatorCommand;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,34 +36,34 @@ final class OperationPlans {
     private static final List<OperatorCommand> JOBS =
             List.of(OperatorCommand.CHECK, OperatorCommand.DRILL, OperatorCommand.BRANCH);
 
-    private final Draw draw;
+    private final FaultRandom draw;
     private final List<PlannedFault> faults = new ArrayList<>();
 
-    private OperationPlans(Chance chance) {
-        draw = new Draw(chance.of("plan operations"), true, Duration.ZERO);
+    private OperationPlans(RandomSource randomSource) {
+        draw = new FaultRandom(randomSource.of("plan operations"), true, Duration.ZERO);
     }
 
-    static List<PlannedFault> draw(Chance chance) {
-        var plan = new OperationPlans(chance);
+    static List<PlannedFault> draw(RandomSource randomSource) {
+        var plan = new OperationPlans(randomSource);
         var phases = plan.operation();
         plan.disturb(phases);
-        plan.addJob(new Draw(chance.of("plan jobs"), true, Duration.ZERO), phases);
+        plan.addJob(new FaultRandom(randomSource.of("plan jobs"), true, Duration.ZERO), phases);
         return plan.faults;
     }
 
     /** A job runs beside any operation. It has random numbers of its own, so that it changes nothing else of a seed's plan. */
-    private void addJob(Draw own, List<Moment> phases) {
+    private void addJob(FaultRandom own, List<Moment> phases) {
         if (own.index(6) == 0) {
             add(
                     new Fault.Command(JOBS.get(own.index(JOBS.size()))),
                     Duration.ZERO,
-                    new Cue(phases.get(own.index(phases.size())), own.soon()));
+                    new FaultTrigger(phases.get(own.index(phases.size())), own.soon()));
         }
     }
 
     /** Two rounds, so that most trials go there and back. The trial draws their faults. */
-    static List<PlannedFault> ofSites(Chance chance) {
-        var random = chance.of("plan sites");
+    static List<PlannedFault> ofSites(RandomSource randomSource) {
+        var random = randomSource.of("plan sites");
         var all = Stream.concat(
                         Stream.of(OperatorCommand.SITE_SWITCHOVER),
                         Stream.of(OperatorCommand.values()).filter(OperatorCommand::needsTwoSites))
@@ -74,7 +74,7 @@ final class OperationPlans {
                 .toList();
     }
 
-    static Fault anyCommand(Draw draw) {
+    static Fault anyCommand(FaultRandom draw) {
         var all = Stream.of(OperatorCommand.values())
                 .filter(command -> !JOBS.contains(command) && !command.needsTwoSites() && !command.isCareless())
                 .filter(command -> command != OperatorCommand.NAMED_FAILOVER)
@@ -145,7 +145,7 @@ final class OperationPlans {
         return phases;
     }
 
-    private List<Moment> both(OperatorCommand first, Cue cue, OperatorCommand second, List<Moment> phases) {
+    private List<Moment> both(OperatorCommand first, FaultTrigger cue, OperatorCommand second, List<Moment> phases) {
         faults.add(PlannedFault.at(START, new Fault.Command(first)));
         add(new Fault.Command(second), Duration.ZERO, cue);
         return phases;
@@ -171,7 +171,7 @@ final class OperationPlans {
             default -> addTemporary(cue);
         }
         for (var left = draw.coin() ? 0 : 1 + draw.index(3); left > 0; left--) {
-            add(anyCommand(draw), Duration.ZERO, new Cue(oneOf(phases), draw.soon()));
+            add(anyCommand(draw), Duration.ZERO, new FaultTrigger(oneOf(phases), draw.soon()));
         }
         if (draw.index(4) == 0) {
             // Ends nothing, and makes the agents start at boot and watch the decider key.
@@ -179,24 +179,24 @@ final class OperationPlans {
         }
     }
 
-    private void addTemporary(Cue cue) {
+    private void addTemporary(FaultTrigger cue) {
         var kind = oneOf(TEMPORARY);
         add(kind.draw(draw), kind.drawLength(draw), cue);
     }
 
-    private void add(Fault fault, Duration lasts, Cue cue) {
+    private void add(Fault fault, Duration lasts, FaultTrigger cue) {
         faults.add(new PlannedFault(START, lasts, fault).upon(cue));
     }
 
     /** Often at once, because some phases last only milliseconds. */
-    private Cue during(List<Moment> phases) {
+    private FaultTrigger during(List<Moment> phases) {
         var phase = oneOf(phases);
-        var after = draw.cue().after();
-        return new Cue(phase, after.toMillis() < 2 ? Duration.ZERO : after);
+        var after = draw.trigger().after();
+        return new FaultTrigger(phase, after.toMillis() < 2 ? Duration.ZERO : after);
     }
 
-    private Cue later(Moment moment) {
-        return new Cue(moment, draw.moment(Duration.ofSeconds(2), Duration.ofSeconds(8)));
+    private FaultTrigger later(Moment moment) {
+        return new FaultTrigger(moment, draw.moment(Duration.ofSeconds(2), Duration.ofSeconds(8)));
     }
 
     private <T> T oneOf(List<T> choice) {

@@ -5,7 +5,7 @@ import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
 import io.matriarch.simulator.fault.internal.SyncLayout;
-import io.matriarch.text.NearMiss;
+import io.matriarch.text.SpellingSuggestion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -253,7 +253,7 @@ final class PlanReader {
                 : Optional.empty();
     }
 
-    private Optional<Cue> cue(String path, JsonNode node) {
+    private Optional<FaultTrigger> cue(String path, JsonNode node) {
         if (node.path("upon").isMissingNode()) {
             return node.path("after").isMissingNode()
                     ? Optional.empty()
@@ -264,14 +264,14 @@ final class PlanReader {
             return refuse(
                     path + ".upon", node.path("upon"), "expected one of the triggers " + String.join(", ", MOMENTS));
         }
-        return within(path + ".after", node.path("after")).map(after -> new Cue(moment.get(), after));
+        return within(path + ".after", node.path("after")).map(after -> new FaultTrigger(moment.get(), after));
     }
 
     private Optional<FaultKind> kind(String path, JsonNode node) {
         var kind = FaultKind.of(node.asText());
         if (kind.isEmpty()) {
             var words = Arrays.stream(FaultKind.values()).map(FaultKind::word).toList();
-            refuse(path, node, "unknown fault" + NearMiss.question(node.asText(), words));
+            refuse(path, node, "unknown fault" + SpellingSuggestion.question(node.asText(), words));
         }
         return kind;
     }
@@ -364,7 +364,7 @@ final class PlanReader {
     private void refuseUnknown(String prefix, JsonNode object, Collection<String> known) {
         object.fieldNames().forEachRemaining(name -> {
             if (!known.contains(name)) {
-                refuse(prefix + name, object.path(name), "unknown field" + NearMiss.question(name, known));
+                refuse(prefix + name, object.path(name), "unknown field" + SpellingSuggestion.question(name, known));
             }
         });
     }

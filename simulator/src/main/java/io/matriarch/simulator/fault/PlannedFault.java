@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param lasts zero for an instantaneous fault
  * @param upon the trigger that it waits for from {@code at} on, which may never occur; empty if it starts at {@code at}
  */
-public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cue> upon) {
+public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<FaultTrigger> upon) {
 
     /** The limit of {@code at} and {@code lasts}, which is longer than any trial. */
     public static final Duration LATEST = Duration.ofHours(1);
@@ -20,8 +20,8 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
     public static final Duration LONGEST_STALL = Duration.ofSeconds(5);
 
     public PlannedFault {
-        Require.that(isWithinReach(at), "at %s must be from 0s to %s", at, LATEST);
-        Require.that(isWithinReach(lasts), "lasts %s must be from 0s to %s", lasts, LATEST);
+        Require.that(isInRange(at), "at %s must be from 0s to %s", at, LATEST);
+        Require.that(isInRange(lasts), "lasts %s must be from 0s to %s", lasts, LATEST);
     }
 
     /** One without a trigger. */
@@ -29,7 +29,7 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
         this(at, lasts, fault, Optional.empty());
     }
 
-    static boolean isWithinReach(Duration duration) {
+    static boolean isInRange(Duration duration) {
         return !duration.isNegative() && duration.compareTo(LATEST) <= 0;
     }
 
@@ -40,7 +40,7 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
 
     /** Whether it only delays a disk or a process, for at most {@link #LONGEST_STALL}. */
     public boolean isStall() {
-        return Stalls.KINDS.contains(fault.kind()) && lasts.compareTo(LONGEST_STALL) <= 0;
+        return StallPlans.KINDS.contains(fault.kind()) && lasts.compareTo(LONGEST_STALL) <= 0;
     }
 
     /** When it ends, on the scale of {@code at}; with a trigger, the earliest such time. */
@@ -59,7 +59,7 @@ public record PlannedFault(Duration at, Duration lasts, Fault fault, Optional<Cu
     }
 
     /** A copy with that trigger. */
-    PlannedFault upon(Cue cue) {
+    PlannedFault upon(FaultTrigger cue) {
         return new PlannedFault(at, lasts, fault, Optional.of(cue));
     }
 

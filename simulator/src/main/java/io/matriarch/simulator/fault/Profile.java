@@ -2,8 +2,8 @@ package io.matriarch.simulator.fault;
 
 import io.matriarch.protocol.Require;
 import io.matriarch.simulator.fault.internal.SyncLayout;
-import io.matriarch.simulator.time.Chance;
-import io.matriarch.text.NearMiss;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.text.SpellingSuggestion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,7 @@ public record Profile(
         Require.that(
                 profile != null,
                 "unknown profile%s; use one of %s, or the name of a fault",
-                NearMiss.question(name, ALL.keySet()),
+                SpellingSuggestion.question(name, ALL.keySet()),
                 String.join(", ", generalNames()));
         return Objects.requireNonNull(profile);
     }
@@ -172,7 +172,7 @@ public record Profile(
      * Whether each plan has exactly one fault of any usual kind, which is the case that {@code pg_rto} is guaranteed
      * for.
      */
-    public boolean isPromised() {
+    public boolean isCoveredByRto() {
         return style == Style.SINGLE && kinds.size() == ProfileCatalogue.usual().size();
     }
 
@@ -181,18 +181,18 @@ public record Profile(
      *
      * @param leastNodes of the cluster
      * @param mostNodes of the cluster
-     * @param room how long faults may go on after the cluster is ready
+     * @param window how long faults may go on after the cluster is ready
      */
-    public FaultPlan draw(long seed, int leastNodes, int mostNodes, Duration room) {
-        var chance = new Chance(seed);
+    public FaultPlan draw(long seed, int leastNodes, int mostNodes, Duration window) {
+        var randomSource = new RandomSource(seed);
         var drawsSync = durability == Durability.DRAWN_QUORUM;
         var nodes = style == Style.OPERATOR
                 ? leastNodes
                 : style == Style.STANDBYS
-                        ? FaultPlan.LEAST_NODES + chance.of("plan nodes").nextInt(2)
-                        : chance.of("plan nodes")
+                        ? FaultPlan.LEAST_NODES + randomSource.of("plan nodes").nextInt(2)
+                        : randomSource.of("plan nodes")
                                 .nextInt(drawsSync ? FaultPlan.LEAST_NODES : leastNodes, mostNodes + 1);
-        var offline = nodes >= LEAST_WITH_OFFLINE && chance.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
+        var offline = nodes >= LEAST_WITH_OFFLINE && randomSource.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
                 style.hasZones() || style == Style.OPERATIONS || style == Style.SITES || style == Style.OPERATOR
@@ -202,86 +202,86 @@ public record Profile(
                 style == Style.BUILDING,
                 switch (style) {
                     case CALM -> List.of();
-                    case SINGLE -> List.of(single(chance, room));
-                    case SINGLE_AND_PROMOTION -> singleAndPromotion(chance, room);
-                    case PAIR -> pair(chance, room);
-                    case CASCADE, ZONED_CASCADE -> cascade(chance, room);
-                    case MOMENTS -> moments(chance, room);
-                    case SWARM, BUILDING -> swarm(chance, room);
-                    case STORAGE -> StoragePlans.draw(chance, room);
-                    case OPERATIONS -> OperationPlans.draw(chance);
-                    case SITES -> OperationPlans.ofSites(chance);
-                    case OPERATOR -> CarelessPlans.draw(chance);
+                    case SINGLE -> List.of(single(randomSource, window));
+                    case SINGLE_AND_PROMOTION -> singleAndPromotion(randomSource, window);
+                    case PAIR -> pair(randomSource, window);
+                    case CASCADE, ZONED_CASCADE -> cascade(randomSource, window);
+                    case MOMENTS -> moments(randomSource, window);
+                    case SWARM, BUILDING -> swarm(randomSource, window);
+                    case STORAGE -> StoragePlans.draw(randomSource, window);
+                    case OPERATIONS -> OperationPlans.draw(randomSource);
+                    case SITES -> OperationPlans.ofSites(randomSource);
+                    case OPERATOR -> CarelessOperatorPlans.draw(randomSource);
                     case HARM ->
-                        HarmPlans.draw(
-                                chance, room, durability == Durability.QUORUM || durability == Durability.DEFAULT);
-                    case STANDBYS -> StandbyPlans.draw(kinds, chance, room);
-                    case STALLS -> Stalls.draw(kinds, chance, room);
-                    case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(chance, room)), chance, room);
-                    case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(chance, room), chance, room);
+                        ControlPlanePlans.draw(
+                                randomSource, window, durability == Durability.QUORUM || durability == Durability.DEFAULT);
+                    case STANDBYS -> StandbyPlans.draw(kinds, randomSource, window);
+                    case STALLS -> StallPlans.draw(kinds, randomSource, window);
+                    case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(randomSource, window)), randomSource, window);
+                    case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(randomSource, window), randomSource, window);
                     case HAND_OVER ->
-                        UnattendedPlans.interrupted(moments(chance, room).getFirst(), chance, room);
-                    case ZONE_LOSS -> ZonePlans.loss(single(chance, room), chance);
+                        UnattendedPlans.interrupted(moments(randomSource, window).getFirst(), randomSource, window);
+                    case ZONE_LOSS -> ZonePlans.loss(single(randomSource, window), randomSource);
                     case UNATTENDED_ZONE_LOSS ->
-                        UnattendedPlans.throughout(ZonePlans.loss(single(chance, room), chance), chance, room);
+                        UnattendedPlans.throughout(ZonePlans.loss(single(randomSource, window), randomSource), randomSource, window);
                 },
                 style.hasZones() ? ZonePlans.LAYOUT : ZoneLayout.NONE,
-                drawsSync ? SyncLayout.draw(chance.of("plan sync"), nodes) : SyncLayout.DEFAULT);
+                drawsSync ? SyncLayout.draw(randomSource.of("plan sync"), nodes) : SyncLayout.DEFAULT);
     }
 
-    private PlannedFault single(Chance chance, Duration room) {
-        var draw = new Draw(chance.of("plan single"), true, room);
+    private PlannedFault single(RandomSource randomSource, Duration window) {
+        var draw = new FaultRandom(randomSource.of("plan single"), true, window);
         var kind = kinds.get(draw.index(kinds.size()));
-        return planned(draw, kind, draw.moment(FIRST, latestSingle(room)), room);
+        return planned(draw, kind, draw.moment(FIRST, latestSingle(window)), window);
     }
 
-    private List<PlannedFault> singleAndPromotion(Chance chance, Duration room) {
-        var fault = single(chance, room);
-        var draw = new Draw(chance.of("plan promotion"), true, room);
+    private List<PlannedFault> singleAndPromotion(RandomSource randomSource, Duration window) {
+        var fault = single(randomSource, window);
+        var draw = new FaultRandom(randomSource.of("plan promotion"), true, window);
         return draw.coin()
-                ? List.of(fault, PlannedFault.at(draw.moment(FIRST, room.dividedBy(2)), new Fault.ClusterPromoted()))
+                ? List.of(fault, PlannedFault.at(draw.moment(FIRST, window.dividedBy(2)), new Fault.ClusterPromoted()))
                 : List.of(fault);
     }
 
-    private List<PlannedFault> pair(Chance chance, Duration room) {
-        var first = single(chance, room);
-        var draw = new Draw(chance.of("plan second"), true, room);
-        var at = draw.moment(first.at(), shorter(first.at().plus(MOST_BETWEEN_TWO), room.minus(SHORTEST)));
-        return List.of(first, planned(draw, costsTheLeadership(draw), at, room));
+    private List<PlannedFault> pair(RandomSource randomSource, Duration window) {
+        var first = single(randomSource, window);
+        var draw = new FaultRandom(randomSource.of("plan second"), true, window);
+        var at = draw.moment(first.at(), shorter(first.at().plus(MOST_BETWEEN_TWO), window.minus(SHORTEST)));
+        return List.of(first, planned(draw, forcingLeaderChange(draw), at, window));
     }
 
-    private List<PlannedFault> cascade(Chance chance, Duration room) {
-        var count = 2 + chance.of("plan count").nextInt(MOST_IN_A_ROW - 1);
-        var at = new Draw(chance.of("plan first"), true, room).moment(FIRST, latestSingle(room));
+    private List<PlannedFault> cascade(RandomSource randomSource, Duration window) {
+        var count = 2 + randomSource.of("plan count").nextInt(MOST_IN_A_ROW - 1);
+        var at = new FaultRandom(randomSource.of("plan first"), true, window).moment(FIRST, latestSingle(window));
         var faults = new ArrayList<PlannedFault>();
         for (var number = 1; number <= count; number++) {
-            var draw = new Draw(chance.of("plan fault " + number), false, room);
-            at = number == 1 ? at : shorter(at.plus(draw.soon()), room.minus(SHORTEST));
+            var draw = new FaultRandom(randomSource.of("plan fault " + number), false, window);
+            at = number == 1 ? at : shorter(at.plus(draw.soon()), window.minus(SHORTEST));
             var fault = draw.coin()
-                    ? costsTheLeadership(draw)
+                    ? forcingLeaderChange(draw)
                     : kinds.get(draw.index(kinds.size())).draw(draw);
-            faults.add(planned(draw, fault, at, room));
+            faults.add(planned(draw, fault, at, window));
         }
         return faults;
     }
 
-    private List<PlannedFault> moments(Chance chance, Duration room) {
-        var first = new Draw(chance.of("plan first"), true, room);
-        var at = first.moment(FIRST, latestSingle(room));
+    private List<PlannedFault> moments(RandomSource randomSource, Duration window) {
+        var first = new FaultRandom(randomSource.of("plan first"), true, window);
+        var at = first.moment(FIRST, latestSingle(window));
         var faults = new ArrayList<PlannedFault>();
-        faults.add(planned(first, costsTheLeadership(first), at, room));
-        var count = 1 + chance.of("plan count").nextInt(MOST_MOMENTS);
+        faults.add(planned(first, forcingLeaderChange(first), at, window));
+        var count = 1 + randomSource.of("plan count").nextInt(MOST_MOMENTS);
         for (var number = 1; number <= count; number++) {
-            var draw = new Draw(chance.of("plan fault " + number), false, room);
+            var draw = new FaultRandom(randomSource.of("plan fault " + number), false, window);
             var fault = draw.coin()
-                    ? costsTheLeadership(draw)
+                    ? forcingLeaderChange(draw)
                     : kinds.get(draw.index(kinds.size())).draw(draw);
-            faults.add(planned(draw, fault, at, room).upon(draw.cue()));
+            faults.add(planned(draw, fault, at, window).upon(draw.trigger()));
         }
         return faults;
     }
 
-    private static Fault costsTheLeadership(Draw draw) {
+    private static Fault forcingLeaderChange(FaultRandom draw) {
         return switch (draw.index(7)) {
             case 0 -> new Fault.PostmasterKilled(Target.LEADER);
             case 1 -> new Fault.PostmasterHung(Target.LEADER);
@@ -297,39 +297,39 @@ public record Profile(
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    private static Duration latestSingle(Duration room) {
-        var third = room.dividedBy(3);
+    private static Duration latestSingle(Duration window) {
+        var third = window.dividedBy(3);
         return shorter(third, SINGLE_UNTIL);
     }
 
-    private List<PlannedFault> swarm(Chance chance, Duration room) {
+    private List<PlannedFault> swarm(RandomSource randomSource, Duration window) {
         var on = kinds.stream()
-                .filter(kind -> chance.of("plan swarm " + kind.word()).nextBoolean())
+                .filter(kind -> randomSource.of("plan swarm " + kind.word()).nextBoolean())
                 .toList();
         var choice = on.isEmpty() ? kinds : on;
-        var count = 1 + chance.of("plan count").nextInt(MOST_FAULTS);
+        var count = 1 + randomSource.of("plan count").nextInt(MOST_FAULTS);
         var faults = new ArrayList<PlannedFault>();
         for (var number = 1; number <= count; number++) {
-            var draw = new Draw(chance.of("plan fault " + number), false, room);
+            var draw = new FaultRandom(randomSource.of("plan fault " + number), false, window);
             var kind = choice.get(draw.index(choice.size()));
-            faults.add(planned(draw, kind, draw.moment(FIRST, latest(room)), room));
+            faults.add(planned(draw, kind, draw.moment(FIRST, latest(window)), window));
         }
         return faults;
     }
 
     /** Bootstrap takes only a fraction of the time that a trial has for faults. */
-    private Duration latest(Duration room) {
-        return style == Style.BUILDING ? room.dividedBy(3) : room.minus(SHORTEST);
+    private Duration latest(Duration window) {
+        return style == Style.BUILDING ? window.dividedBy(3) : window.minus(SHORTEST);
     }
 
-    private static PlannedFault planned(Draw draw, Fault fault, Duration at, Duration room) {
-        var lasts = fault.kind().lasts() ? shorter(fault.kind().drawLength(draw), room.minus(at)) : Duration.ZERO;
+    private static PlannedFault planned(FaultRandom draw, Fault fault, Duration at, Duration window) {
+        var lasts = fault.kind().lasts() ? shorter(fault.kind().drawLength(draw), window.minus(at)) : Duration.ZERO;
         return new PlannedFault(at, lasts, fault);
     }
 
-    private static PlannedFault planned(Draw draw, FaultKind kind, Duration at, Duration room) {
+    private static PlannedFault planned(FaultRandom draw, FaultKind kind, Duration at, Duration window) {
         var lasts = kind.drawLength(draw);
-        var most = room.minus(at);
+        var most = window.minus(at);
         var bounded = shorter(lasts, most);
         return new PlannedFault(at, bounded.isNegative() ? Duration.ZERO : bounded, kind.draw(draw));
     }

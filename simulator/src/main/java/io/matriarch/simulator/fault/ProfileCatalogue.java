@@ -106,8 +106,8 @@ final class ProfileCatalogue {
         add(all, inQuorumMode("quorum-moments", "faults at specific steps of a failover", Style.MOMENTS, every));
         add(all, inQuorumMode("quorum-swarm", "one to eight faults at any time", Style.SWARM, every));
         var busy = "a high write rate, heavy-tailed delays and stalls of up to 5 s, and no failure";
-        add(all, "busy", busy, Style.STALLS, Stalls.KINDS);
-        add(all, inQuorumMode("quorum-busy", busy, Style.STALLS, Stalls.KINDS));
+        add(all, "busy", busy, Style.STALLS, StallPlans.KINDS);
+        add(all, inQuorumMode("quorum-busy", busy, Style.STALLS, StallPlans.KINDS));
         add(all, "unusual", "rare faults at specific steps of a failover", Style.MOMENTS, UNUSUAL);
         add(all, inQuorumMode("quorum-unusual", "rare faults at specific steps of a failover", Style.MOMENTS, UNUSUAL));
         add(
@@ -200,14 +200,14 @@ final class ProfileCatalogue {
 
     private static void addOperator(Map<String, Profile> all) {
         var sentence = "a careless operator gives sequences of commands among the faults";
-        add(all, "operator", sentence, Style.OPERATOR, CarelessPlans.KINDS);
-        add(all, inQuorumMode("quorum-operator", sentence, Style.OPERATOR, CarelessPlans.KINDS));
+        add(all, "operator", sentence, Style.OPERATOR, CarelessOperatorPlans.KINDS);
+        add(all, inQuorumMode("quorum-operator", sentence, Style.OPERATOR, CarelessOperatorPlans.KINDS));
     }
 
     private static void addHarm(Map<String, Profile> all) {
         var sentence = "agents, orchestrators and etcd fail, and no postmaster may end";
-        add(all, "harm", sentence, Style.HARM, HarmPlans.KINDS);
-        add(all, inQuorumMode("quorum-harm", sentence, Style.HARM, HarmPlans.KINDS));
+        add(all, "harm", sentence, Style.HARM, ControlPlanePlans.KINDS);
+        add(all, inQuorumMode("quorum-harm", sentence, Style.HARM, ControlPlanePlans.KINDS));
     }
 
     /** Each profile so far that takes its mode from the settings gets a twin in async mode. */

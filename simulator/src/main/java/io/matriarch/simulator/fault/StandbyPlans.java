@@ -1,6 +1,6 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,37 +28,37 @@ final class StandbyPlans {
 
     private StandbyPlans() {}
 
-    static List<PlannedFault> draw(List<FaultKind> kinds, Chance chance, Duration room) {
-        var draw = new Draw(chance.of("plan standbys"), true, room);
-        if (room.compareTo(FROM.multipliedBy(4)) < 0) {
-            return List.of(new PlannedFault(Duration.ZERO, room, fault(kinds.getFirst(), draw)));
+    static List<PlannedFault> draw(List<FaultKind> kinds, RandomSource randomSource, Duration window) {
+        var draw = new FaultRandom(randomSource.of("plan standbys"), true, window);
+        if (window.compareTo(FROM.multipliedBy(4)) < 0) {
+            return List.of(new PlannedFault(Duration.ZERO, window, fault(kinds.getFirst(), draw)));
         }
         var faults = new ArrayList<PlannedFault>();
         var from = draw.moment(FROM, FROM.plusSeconds(2));
         for (var left = 1 + draw.index(2); left > 0; left--) {
-            var at = left == 1 ? from : draw.moment(from, room.dividedBy(2));
+            var at = left == 1 ? from : draw.moment(from, window.dividedBy(2));
             var fault = fault(kinds.get(draw.index(kinds.size())), draw);
             var flaps = draw.index(3) == 0;
-            var lasts = draw.moment(SHORTEST, flaps ? LONGEST_FLAP : room.minus(at));
-            var every = flaps ? lasts.plus(draw.moment(SHORTEST, LONGEST_FLAP)) : room;
-            for (; at.plus(lasts).compareTo(room) <= 0; at = at.plus(every)) {
+            var lasts = draw.moment(SHORTEST, flaps ? LONGEST_FLAP : window.minus(at));
+            var every = flaps ? lasts.plus(draw.moment(SHORTEST, LONGEST_FLAP)) : window;
+            for (; at.plus(lasts).compareTo(window) <= 0; at = at.plus(every)) {
                 faults.add(new PlannedFault(at, lasts, fault));
             }
         }
-        var rest = room.minus(from);
+        var rest = window.minus(from);
         switch (draw.index(6)) {
             case 0 -> faults.add(new PlannedFault(FROM.dividedBy(2), rest, new Fault.Pause()));
             case 1 -> faults.add(new PlannedFault(FROM.dividedBy(2), rest, new Fault.OrchestratorsDown()));
             case 2, 3 -> {
-                var at = draw.moment(from, room.minus(SHORTEST));
-                faults.add(new PlannedFault(at, room.minus(at), new Fault.PowerLost(Target.LEADER)));
+                var at = draw.moment(from, window.minus(SHORTEST));
+                faults.add(new PlannedFault(at, window.minus(at), new Fault.PowerLost(Target.LEADER)));
             }
             default -> {}
         }
         return List.copyOf(faults);
     }
 
-    private static Fault fault(FaultKind kind, Draw draw) {
+    private static Fault fault(FaultKind kind, FaultRandom draw) {
         var target = TARGETS.get(draw.index(TARGETS.size()));
         return FaultParts.build(
                 kind, kind == FaultKind.REPLICATION_SLOW ? List.of(target, draw.between(0.2, 10)) : List.of(target));

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,8 +17,8 @@ final class StoragePlans {
 
     private StoragePlans() {}
 
-    static List<PlannedFault> draw(Chance chance, Duration room) {
-        var draw = new Draw(chance.of("plan storage"), true, room);
+    static List<PlannedFault> draw(RandomSource randomSource, Duration window) {
+        var draw = new FaultRandom(randomSource.of("plan storage"), true, window);
         var at = draw.moment(LEAD_TIME, LEAD_TIME.multipliedBy(2));
         var faults = new ArrayList<PlannedFault>();
         if (draw.coin()) {
@@ -38,7 +38,7 @@ final class StoragePlans {
                 faults.add(changeOfPrimary(draw, at));
             }
             case 2 -> {
-                faults.add(lie(draw, at, Target.CANDIDATE));
+                faults.add(storageFault(draw, at, Target.CANDIDATE));
                 faults.add(changeOfPrimary(draw, at));
             }
             case 3 -> {
@@ -47,24 +47,24 @@ final class StoragePlans {
                         at.minus(SHORTEST),
                         draw.length(5, 20),
                         draw.coin() ? new Fault.Pause() : new Fault.HostCrashed(Target.STANDBY)));
-                faults.add(lie(draw, at, Target.LEADER));
+                faults.add(storageFault(draw, at, Target.LEADER));
                 faults.add(PlannedFault.at(at.plusMillis(1), new Fault.PostmasterKilled(Target.LEADER)));
             }
             default -> {
-                faults.add(lie(draw, at, draw.target()));
+                faults.add(storageFault(draw, at, draw.target()));
                 faults.add(new PlannedFault(at.plusMillis(1), draw.length(1, 10), new Fault.PowerLost(Target.ALL)));
             }
         }
         var fitted = faults.stream()
-                .filter(fault -> fault.at().compareTo(room) < 0)
+                .filter(fault -> fault.at().compareTo(window) < 0)
                 .map(fault -> new PlannedFault(
-                        fault.at(), Collections.min(List.of(fault.lasts(), room.minus(fault.at()))), fault.fault()))
+                        fault.at(), Collections.min(List.of(fault.lasts(), window.minus(fault.at()))), fault.fault()))
                 .toList();
-        return draw.index(UNATTENDED_IN) == 0 ? UnattendedPlans.throughout(fitted, chance, room) : fitted;
+        return draw.index(UNATTENDED_IN) == 0 ? UnattendedPlans.throughout(fitted, randomSource, window) : fitted;
     }
 
     /** A fault that takes effect at that time. */
-    private static PlannedFault lie(Draw draw, Duration at, Target target) {
+    private static PlannedFault storageFault(FaultRandom draw, Duration at, Target target) {
         var kind = KINDS.get(draw.index(KINDS.size()));
         var fault = FaultParts.build(kind, List.of(target));
         var age = draw.moment(SHORTEST, LEAD_TIME);
@@ -73,7 +73,7 @@ final class StoragePlans {
                 : new PlannedFault(at, kind.drawLength(draw), fault);
     }
 
-    private static PlannedFault changeOfPrimary(Draw draw, Duration after) {
+    private static PlannedFault changeOfPrimary(FaultRandom draw, Duration after) {
         var at = after.plusMillis(1).plus(draw.soon().dividedBy(4));
         return switch (draw.index(5)) {
             case 0 -> PlannedFault.at(at, new Fault.Switchover());

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,8 +29,8 @@ final class UnattendedPlans {
     private UnattendedPlans() {}
 
     /** The orchestrators are lost before the first fault or together with it, and stay away for as long as faults last. */
-    static List<PlannedFault> throughout(List<PlannedFault> faults, Chance chance, Duration room) {
-        var draw = new Draw(chance.of("plan orchestrators"), true, room);
+    static List<PlannedFault> throughout(List<PlannedFault> faults, RandomSource randomSource, Duration window) {
+        var draw = new FaultRandom(randomSource.of("plan orchestrators"), true, window);
         var first = faults.stream()
                 .map(PlannedFault::at)
                 .min(Comparator.naturalOrder())
@@ -38,17 +38,17 @@ final class UnattendedPlans {
         // Plans of several faults also cover the time before that.
         var earliest = faults.size() == 1 ? JOINS_RECORDED : Duration.ZERO;
         var at = draw.coin() ? first : Collections.min(List.of(first, earliest));
-        return Stream.concat(Stream.of(new PlannedFault(at, room.minus(at), loss(draw))), faults.stream())
+        return Stream.concat(Stream.of(new PlannedFault(at, window.minus(at), loss(draw))), faults.stream())
                 .toList();
     }
 
     /** The decider changes in the middle of a leader change: it is lost, stalls, or an orchestrator comes back. Some agents may be old. */
-    static List<PlannedFault> interrupted(PlannedFault failure, Chance chance, Duration room) {
-        var draw = new Draw(chance.of("plan orchestrators"), true, room);
-        var lasts = room.minus(failure.at());
+    static List<PlannedFault> interrupted(PlannedFault failure, RandomSource randomSource, Duration window) {
+        var draw = new FaultRandom(randomSource.of("plan orchestrators"), true, window);
+        var lasts = window.minus(failure.at());
         var faults = new ArrayList<PlannedFault>();
         if (draw.index(OLD_AGENT_IN) == 0) {
-            faults.add(new PlannedFault(Duration.ZERO, room, FaultKind.OLD_AGENT.draw(draw)));
+            faults.add(new PlannedFault(Duration.ZERO, window, FaultKind.OLD_AGENT.draw(draw)));
         }
         var lost = new PlannedFault(failure.at(), lasts, loss(draw));
         faults.add(draw.index(3) == 0 ? lost.upon(step(draw)) : lost);
@@ -61,11 +61,11 @@ final class UnattendedPlans {
         return faults;
     }
 
-    private static Fault loss(Draw draw) {
+    private static Fault loss(FaultRandom draw) {
         return LOSSES.get(draw.index(LOSSES.size())).draw(draw);
     }
 
-    private static Fault interruption(Draw draw) {
+    private static Fault interruption(FaultRandom draw) {
         return switch (draw.index(8)) {
             case 0 -> new Fault.AgentKilled(Target.DECIDER);
             case 1, 2 -> new Fault.AgentFrozen(Target.DECIDER);
@@ -76,7 +76,7 @@ final class UnattendedPlans {
         };
     }
 
-    private static Cue step(Draw draw) {
-        return new Cue(STEPS.get(draw.index(STEPS.size())), draw.cue().after());
+    private static FaultTrigger step(FaultRandom draw) {
+        return new FaultTrigger(STEPS.get(draw.index(STEPS.size())), draw.trigger().after());
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.fault;
 
 import io.matriarch.protocol.spec.CrossZoneSync;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.util.List;
 
 /** Plans in which all hosts of one zone fail at once. */
@@ -17,8 +17,8 @@ final class ZonePlans {
     private ZonePlans() {}
 
     /** The loss of a zone, mostly the primary's, at the time and for the length of {@code single}. */
-    static List<PlannedFault> loss(PlannedFault single, Chance chance) {
-        var random = chance.of("plan zone");
+    static List<PlannedFault> loss(PlannedFault single, RandomSource randomSource) {
+        var random = randomSource.of("plan zone");
         var zone = random.nextInt(OTHER_ZONE_IN) == 0 ? Target.OTHER_ZONE : Target.LEADER_ZONE;
         var fault = FaultParts.build(single.fault().kind(), List.of(zone));
         return List.of(new PlannedFault(single.at(), single.lasts(), fault));

@@ -13,7 +13,7 @@ import java.time.Duration;
 public record Bounds(Duration rto, long rpoBytes) {
 
     /** 30 s and 1 MiB. */
-    public static final Bounds USUAL = new Bounds(Duration.ofSeconds(30), 1_048_576);
+    public static final Bounds DEFAULT = new Bounds(Duration.ofSeconds(30), 1_048_576);
 
     public static Bounds of(ClusterSettings settings) {
         return new Bounds(settings.rto(), settings.rpoBytes());
@@ -25,7 +25,7 @@ public record Bounds(Duration rto, long rpoBytes) {
     }
 
     /** These with the other durability mode. */
-    public Bounds otherwise() {
-        return new Bounds(rto, isQuorum() ? USUAL.rpoBytes : 0);
+    public Bounds withOtherDurability() {
+        return new Bounds(rto, isQuorum() ? DEFAULT.rpoBytes : 0);
     }
 }

@@ -16,20 +16,20 @@ public final class DecisionOrder implements History.Listener {
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.EventPersisted persisted) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.EventPersisted persisted) {
             if (copies > 0) {
                 copies--;
                 return;
             }
             copies = persisted.event() instanceof AgentDecisionsImported imported ? imported.events() : 0;
         }
-        listener.on(atNanos, happening);
-        if (happening instanceof Happening.AgentDecided(var _, var entry)) {
-            var writer = Happening.AgentDecided.nameOf(entry.decider());
+        listener.on(atNanos, traceEvent);
+        if (traceEvent instanceof TraceEvent.AgentDecided(var _, var entry)) {
+            var writer = TraceEvent.AgentDecided.nameOf(entry.decider());
             entry.events()
                     .forEach(event ->
-                            listener.on(atNanos, new Happening.EventPersisted(Happening.AGENTS, 0, writer, event)));
+                            listener.on(atNanos, new TraceEvent.EventPersisted(TraceEvent.AGENTS, 0, writer, event)));
         }
     }
 }

@@ -12,7 +12,7 @@ public final class History {
     /** Receives every event in order, when it occurs. */
     @FunctionalInterface
     public interface Listener {
-        void on(long atNanos, Happening happening);
+        void on(long atNanos, TraceEvent traceEvent);
     }
 
     public enum Precision {
@@ -38,18 +38,18 @@ public final class History {
     }
 
     /** Records an event at the current virtual time. */
-    public void note(Happening happening) {
+    public void note(TraceEvent traceEvent) {
         var now = time.nowNanos();
         length++;
         fold(now);
         fold(
                 switch (precision) {
                     // The hash of a class name is the same in every JVM.
-                    case MOMENTS -> happening.getClass().getName().hashCode();
-                    case WORDS -> textHash(happening.toString());
+                    case MOMENTS -> traceEvent.getClass().getName().hashCode();
+                    case WORDS -> textHash(traceEvent.toString());
                 });
         for (var i = 0; i < listeners.size(); i++) {
-            listeners.get(i).on(now, happening);
+            listeners.get(i).on(now, traceEvent);
         }
     }
 

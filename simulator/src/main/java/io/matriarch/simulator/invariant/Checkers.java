@@ -2,70 +2,70 @@ package io.matriarch.simulator.invariant;
 
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.DecisionOrder;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.Heard;
-import io.matriarch.simulator.history.Happening.WriteAcknowledged;
-import io.matriarch.simulator.history.Happening.WriteFailed;
-import io.matriarch.simulator.history.Happening.WriteUnknown;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.Heard;
+import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
+import io.matriarch.simulator.history.TraceEvent.WriteFailed;
+import io.matriarch.simulator.history.TraceEvent.WriteUnknown;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.internal.failover.CandidatesHaveTime;
-import io.matriarch.simulator.invariant.internal.failover.FailoversAreGivenUp;
+import io.matriarch.simulator.invariant.internal.failover.StuckFailoversAbort;
 import io.matriarch.simulator.invariant.internal.failover.NoFailoverWithoutAFault;
 import io.matriarch.simulator.invariant.internal.failover.NoFlapping;
-import io.matriarch.simulator.invariant.internal.failover.OldLeaderIsGone;
+import io.matriarch.simulator.invariant.internal.failover.OldPrimaryIsFenced;
 import io.matriarch.simulator.invariant.internal.failover.OutageWithinRto;
 import io.matriarch.simulator.invariant.internal.failover.PromotionsShareNoTimeline;
-import io.matriarch.simulator.invariant.internal.failover.ShortBreaksAreNoLoss;
+import io.matriarch.simulator.invariant.internal.failover.BriefDisconnectsAreTolerated;
 import io.matriarch.simulator.invariant.internal.failover.SilenceIsNoticed;
 import io.matriarch.simulator.invariant.internal.failover.SlowIsNotDead;
-import io.matriarch.simulator.invariant.internal.failover.SwitchoversAreGivenUp;
+import io.matriarch.simulator.invariant.internal.failover.StuckSwitchoversAbort;
 import io.matriarch.simulator.invariant.internal.failover.TheBestIsPromoted;
-import io.matriarch.simulator.invariant.internal.failover.TheMostAdvancedOfThePledgedLeads;
-import io.matriarch.simulator.invariant.internal.failover.WhoCanLeadLeads;
-import io.matriarch.simulator.invariant.internal.journal.ChangesAreTimedRight;
+import io.matriarch.simulator.invariant.internal.failover.MostAdvancedDetachedIsPromoted;
+import io.matriarch.simulator.invariant.internal.failover.EligibleStandbyIsPromoted;
+import io.matriarch.simulator.invariant.internal.journal.RecordedTimesAreAccurate;
 import io.matriarch.simulator.invariant.internal.journal.DecisionsAreReproducible;
 import io.matriarch.simulator.invariant.internal.journal.DecisionsReachTheJournal;
-import io.matriarch.simulator.invariant.internal.journal.EtcdIsQuotedRight;
-import io.matriarch.simulator.invariant.internal.journal.EventsSayWhatIsSo;
+import io.matriarch.simulator.invariant.internal.journal.EtcdEvidenceIsCurrent;
+import io.matriarch.simulator.invariant.internal.journal.EventsAreAccurate;
 import io.matriarch.simulator.invariant.internal.journal.OneWriterPerSequenceNumber;
 import io.matriarch.simulator.invariant.internal.journal.ReplayIsLiveState;
 import io.matriarch.simulator.invariant.internal.lease.FreezesEnd;
-import io.matriarch.simulator.invariant.internal.lease.GivingWayIsForGood;
+import io.matriarch.simulator.invariant.internal.lease.DemotionIsFinal;
 import io.matriarch.simulator.invariant.internal.lease.IsolatedPrimariesFreeze;
 import io.matriarch.simulator.invariant.internal.lease.KeyBeforePromotion;
-import io.matriarch.simulator.invariant.internal.lease.KeysAreGivenBack;
+import io.matriarch.simulator.invariant.internal.lease.LeaderKeyIsReleased;
 import io.matriarch.simulator.invariant.internal.lease.KillsHaveCauses;
 import io.matriarch.simulator.invariant.internal.lease.LeaseAndEpochMoveForward;
-import io.matriarch.simulator.invariant.internal.lease.MembersPromise;
+import io.matriarch.simulator.invariant.internal.lease.MembersAcknowledgeFailsafe;
 import io.matriarch.simulator.invariant.internal.lease.NoStaleCommandTakesEffect;
 import io.matriarch.simulator.invariant.internal.lease.NoWriteOnAnOldTimeline;
-import io.matriarch.simulator.invariant.internal.lease.NobodyIsChosenWithoutEtcd;
+import io.matriarch.simulator.invariant.internal.lease.NoCandidateWithoutEtcd;
 import io.matriarch.simulator.invariant.internal.lease.OnePrimaryAtATime;
 import io.matriarch.simulator.invariant.internal.lease.OnlyMembersAct;
-import io.matriarch.simulator.invariant.internal.lease.PledgeBeforeAnswer;
+import io.matriarch.simulator.invariant.internal.lease.PersistBeforeAnswer;
 import io.matriarch.simulator.invariant.internal.lease.PostmastersOutliveOurFaults;
-import io.matriarch.simulator.invariant.internal.lease.RestartsAreAffirmed;
-import io.matriarch.simulator.invariant.internal.lease.WritableOnlyUnderAuthority;
+import io.matriarch.simulator.invariant.internal.lease.RestartsAreRecordedInEtcd;
+import io.matriarch.simulator.invariant.internal.lease.WritableOnlyUntilDeadline;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Revocations;
+import io.matriarch.simulator.invariant.internal.scene.StandbyDetachments;
 import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Terms;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Vouches;
-import io.matriarch.simulator.invariant.internal.scene.Windows;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.ExpectedTimings;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExtensions;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExemptions;
 import io.matriarch.simulator.invariant.internal.sync.CommitsGoOnWithoutStandbys;
 import io.matriarch.simulator.invariant.internal.sync.CommitsReachAnotherZone;
-import io.matriarch.simulator.invariant.internal.sync.DebtsAreInherited;
-import io.matriarch.simulator.invariant.internal.sync.PledgedTakeNothing;
-import io.matriarch.simulator.invariant.internal.sync.StandbySetsAreLeftBehind;
+import io.matriarch.simulator.invariant.internal.sync.SynchronousSetsAreInherited;
+import io.matriarch.simulator.invariant.internal.sync.DetachedStandbysStayDetached;
+import io.matriarch.simulator.invariant.internal.sync.FormerStandbySetsAreDropped;
 import io.matriarch.simulator.invariant.internal.sync.StandbysHoldNoCommits;
-import io.matriarch.simulator.invariant.internal.sync.WhatIsAcknowledgedIsHeld;
-import io.matriarch.simulator.invariant.internal.wal.CopiesAreTheLastResort;
+import io.matriarch.simulator.invariant.internal.sync.AcknowledgedWritesAreReplicated;
+import io.matriarch.simulator.invariant.internal.wal.ClonesAreTheLastResort;
 import io.matriarch.simulator.invariant.internal.wal.DataIsNeverDeletedUnreplaced;
-import io.matriarch.simulator.invariant.internal.wal.EndOfWalIsWhatWasFound;
+import io.matriarch.simulator.invariant.internal.wal.EndOfWalMatchesDisk;
 import io.matriarch.simulator.invariant.internal.wal.LossWithinRpo;
 import io.matriarch.simulator.invariant.internal.wal.NoLossWithoutConsent;
 import io.matriarch.simulator.invariant.internal.wal.ReadableCommitsSurvive;
@@ -89,28 +89,28 @@ public final class Checkers implements History.Listener {
             PromotionsShareNoTimeline.class,
             LeaseAndEpochMoveForward.class,
             NoStaleCommandTakesEffect.class,
-            TheMostAdvancedOfThePledgedLeads.class,
+            MostAdvancedDetachedIsPromoted.class,
             NoLossWithoutConsent.class,
-            WhatIsAcknowledgedIsHeld.class,
-            EndOfWalIsWhatWasFound.class,
-            RestartsAreAffirmed.class,
-            DebtsAreInherited.class,
+            AcknowledgedWritesAreReplicated.class,
+            EndOfWalMatchesDisk.class,
+            RestartsAreRecordedInEtcd.class,
+            SynchronousSetsAreInherited.class,
             DecisionsAreReproducible.class,
-            OldLeaderIsGone.class,
-            NobodyIsChosenWithoutEtcd.class,
-            WritableOnlyUnderAuthority.class,
-            GivingWayIsForGood.class,
-            PledgeBeforeAnswer.class,
-            PledgedTakeNothing.class,
+            OldPrimaryIsFenced.class,
+            NoCandidateWithoutEtcd.class,
+            WritableOnlyUntilDeadline.class,
+            DemotionIsFinal.class,
+            PersistBeforeAnswer.class,
+            DetachedStandbysStayDetached.class,
             KeyBeforePromotion.class,
             DataIsNeverDeletedUnreplaced.class,
-            NothingBreaks.class);
+            NoCrashes.class);
 
-    private final Scene scene = new Scene();
-    private final Vouches vouches;
+    private final ObservedState observed = new ObservedState();
+    private final DeadlineExtensions extensions;
     private final Rpo rpo;
-    private final Revocations revocations;
-    private final Verdicts verdicts;
+    private final StandbyDetachments revocations;
+    private final Findings findings;
     private final OutageWithinRto outages;
     private final LossWithinRpo losses;
     private final SlowIsNotDead stalls;
@@ -132,41 +132,41 @@ public final class Checkers implements History.Listener {
 
     private Checkers(
             Bounds bounds, @Nullable Disks disks, boolean usual, boolean agentsDecide, Consumer<Violation> sink) {
-        verdicts = new Verdicts(sink);
-        var lease = Terms.of(bounds).lease();
-        vouches = new Vouches(scene, lease.ttl());
-        revocations = new Revocations(scene, vouches);
-        var windows = new Windows(scene, revocations, lease);
+        findings = new Findings(sink);
+        var lease = ExpectedTimings.of(bounds).lease();
+        extensions = new DeadlineExtensions(observed, lease.ttl());
+        revocations = new StandbyDetachments(observed, extensions);
+        var exemptions = new DeadlineExemptions(observed, revocations, lease);
         rpo = new Rpo(bounds.rpoBytes());
-        outages = new OutageWithinRto(scene.troubles(), verdicts, bounds, usual);
-        losses = new LossWithinRpo(scene, windows, revocations, verdicts, rpo);
-        stalls = new SlowIsNotDead(scene, verdicts);
-        decisions = new DecisionsAreReproducible(scene, verdicts);
+        outages = new OutageWithinRto(observed.faults(), findings, bounds, usual);
+        losses = new LossWithinRpo(observed, exemptions, revocations, findings, rpo);
+        stalls = new SlowIsNotDead(observed, findings);
+        decisions = new DecisionsAreReproducible(observed, findings);
         var fromOutside = Stream.of(
-                new NoWriteOnAnOldTimeline(scene, windows, verdicts, rpo),
+                new NoWriteOnAnOldTimeline(observed, exemptions, findings, rpo),
                 outages,
-                new ConvergesAfterHealing(scene, verdicts),
-                new NoFlapping(scene, verdicts),
+                new ConvergesAfterHealing(observed, findings),
+                new NoFlapping(observed, findings),
                 stalls,
-                new NoFailoverWithoutAFault(scene, verdicts, bounds.rto()),
-                new NothingOverAndOver(scene.forks(), verdicts),
-                new NoOperationStuck(scene, verdicts));
+                new NoFailoverWithoutAFault(observed, findings, bounds.rto()),
+                new NoEndlessRetries(observed.forks(), findings),
+                new NoOperationStuck(observed, findings));
         all = disks == null
                 ? fromOutside.toArray(Checker[]::new)
-                : Stream.concat(fromOutside, omniscient(bounds, disks, windows))
+                : Stream.concat(fromOutside, omniscient(bounds, disks, exemptions))
                         .filter(checker -> !agentsDecide || !readsTheJournal(checker))
                         .toArray(Checker[]::new);
         ofJournal = agentsDecide
                 ? List.of(
-                        new OneWriterPerSequenceNumber(verdicts),
-                        ReplayIsLiveState.ofJournalOnly(verdicts, scene.forks()),
-                        new DecisionsReachTheJournal(verdicts))
+                        new OneWriterPerSequenceNumber(findings),
+                        ReplayIsLiveState.ofJournalOnly(findings, observed.forks()),
+                        new DecisionsReachTheJournal(findings))
                 : List.of();
-        ofWrites = Stream.of(all).filter(Checker::hearsWrites).toArray(Checker[]::new);
+        ofWrites = Stream.of(all).filter(Checker::needsWrites).toArray(Checker[]::new);
         ofLocalWrites = Stream.of(ofWrites)
                 .filter(checker -> !judgesAvailability(checker))
                 .toArray(Checker[]::new);
-        ofReports = Stream.of(all).filter(Checker::hearsReports).toArray(Checker[]::new);
+        ofReports = Stream.of(all).filter(Checker::needsReports).toArray(Checker[]::new);
     }
 
     /** Those are in {@link #ofJournal} instead. */
@@ -178,66 +178,66 @@ public final class Checkers implements History.Listener {
     private static boolean judgesAvailability(Checker checker) {
         return checker instanceof OutageWithinRto
                 || checker instanceof ConvergesAfterHealing
-                || checker instanceof WhoCanLeadLeads
+                || checker instanceof EligibleStandbyIsPromoted
                 || checker instanceof CommitsGoOnWithoutStandbys;
     }
 
     /** The checkers that need internal state, which only the simulator has. */
-    private Stream<Checker> omniscient(Bounds bounds, Disks disks, Windows windows) {
+    private Stream<Checker> omniscient(Bounds bounds, Disks disks, DeadlineExemptions exemptions) {
         return Stream.of(
-                new LeaseAndEpochMoveForward(scene, vouches, revocations, verdicts),
-                new NoStaleCommandTakesEffect(scene, windows, verdicts),
-                new TheBestIsPromoted(scene, verdicts),
-                new TheMostAdvancedOfThePledgedLeads(scene, verdicts),
-                new DeclarationsAreHeeded(scene, verdicts),
-                new OneWriterPerSequenceNumber(verdicts),
+                new LeaseAndEpochMoveForward(observed, extensions, revocations, findings),
+                new NoStaleCommandTakesEffect(observed, exemptions, findings),
+                new TheBestIsPromoted(observed, findings),
+                new MostAdvancedDetachedIsPromoted(observed, findings),
+                new DeclaredSettingsApply(observed, findings),
+                new OneWriterPerSequenceNumber(findings),
                 losses,
-                new ReadableCommitsSurvive(scene, disks, rpo, verdicts),
-                new EndOfWalIsWhatWasFound(verdicts),
-                new RestartsAreAffirmed(scene, verdicts),
-                new WhatIsAcknowledgedIsHeld(scene, disks, rpo, verdicts),
-                new CommitsReachAnotherZone(scene, disks, rpo, verdicts),
-                new ReplayIsLiveState(verdicts),
-                new ChangesAreTimedRight(scene, verdicts),
-                new OldLeaderIsGone(scene, verdicts),
-                new EtcdIsQuotedRight(scene, verdicts),
-                new CandidatesHaveTime(scene, disks, verdicts),
-                new ShortBreaksAreNoLoss(scene, verdicts),
-                new OrchestratorsTakeUp(scene, verdicts),
-                new FailoversAreGivenUp(scene, verdicts, bounds.rto()),
-                new SwitchoversAreGivenUp(scene, verdicts, bounds.rto()),
-                new WhoCanLeadLeads(scene, verdicts, bounds.rto()),
-                new CommitsGoOnWithoutStandbys(scene, verdicts, bounds.rto()),
-                new StandbyClustersFollow(scene, verdicts, bounds.rto()),
-                new AllIsWellInTheEnd(scene, verdicts),
-                new WalIsKept(scene, verdicts),
-                new RoomIsSought(scene, verdicts),
-                new OrdersAreCarriedOut(scene, verdicts),
-                new StandbySetsAreLeftBehind(scene, verdicts),
-                new StandbysHoldNoCommits(scene, verdicts),
-                new DebtsAreInherited(verdicts),
-                new KeysAreGivenBack(scene, verdicts, bounds.rto()),
-                new SufferingIsTold(scene, verdicts, bounds.rto()),
-                new SilenceIsNoticed(scene, verdicts),
-                new InactionIsExplained(scene, verdicts),
-                new EventsSayWhatIsSo(scene, verdicts),
-                new CopiesAreTheLastResort(scene, verdicts),
-                new PromotionsShareNoTimeline(verdicts),
-                new AgentsAreNeverMissing(scene, verdicts),
-                new KillsHaveCauses(scene, verdicts),
-                new OnlyMembersAct(scene, verdicts),
-                new FreezesEnd(scene, verdicts, bounds.rto()),
-                new IsolatedPrimariesFreeze(scene, vouches.waivers(), verdicts, bounds.rto()),
-                new PostmastersOutliveOurFaults(scene, verdicts, bounds.rto()),
-                new WritableOnlyUnderAuthority(scene, windows, vouches, revocations, verdicts),
-                new GivingWayIsForGood(scene, verdicts),
-                new MembersPromise(scene, verdicts, bounds.rto()),
-                new NobodyIsChosenWithoutEtcd(scene, verdicts),
-                new PledgeBeforeAnswer(scene, verdicts),
-                new PledgedTakeNothing(scene, disks, rpo, verdicts),
-                new KeyBeforePromotion(scene, windows, vouches, verdicts),
-                new DataIsNeverDeletedUnreplaced(scene, verdicts),
-                new NothingBreaks(verdicts),
+                new ReadableCommitsSurvive(observed, disks, rpo, findings),
+                new EndOfWalMatchesDisk(findings),
+                new RestartsAreRecordedInEtcd(observed, findings),
+                new AcknowledgedWritesAreReplicated(observed, disks, rpo, findings),
+                new CommitsReachAnotherZone(observed, disks, rpo, findings),
+                new ReplayIsLiveState(findings),
+                new RecordedTimesAreAccurate(observed, findings),
+                new OldPrimaryIsFenced(observed, findings),
+                new EtcdEvidenceIsCurrent(observed, findings),
+                new CandidatesHaveTime(observed, disks, findings),
+                new BriefDisconnectsAreTolerated(observed, findings),
+                new OrchestratorsReconnect(observed, findings),
+                new StuckFailoversAbort(observed, findings, bounds.rto()),
+                new StuckSwitchoversAbort(observed, findings, bounds.rto()),
+                new EligibleStandbyIsPromoted(observed, findings, bounds.rto()),
+                new CommitsGoOnWithoutStandbys(observed, findings, bounds.rto()),
+                new StandbyClustersFollow(observed, findings, bounds.rto()),
+                new HealthyAndIdleInTheEnd(observed, findings),
+                new WalIsKept(observed, findings),
+                new FullDiskCausesSwitchover(observed, findings),
+                new CommandsAreCarriedOut(observed, findings),
+                new FormerStandbySetsAreDropped(observed, findings),
+                new StandbysHoldNoCommits(observed, findings),
+                new SynchronousSetsAreInherited(findings),
+                new LeaderKeyIsReleased(observed, findings, bounds.rto()),
+                new HealthIsRecorded(observed, findings, bounds.rto()),
+                new SilenceIsNoticed(observed, findings),
+                new InactionIsExplained(observed, findings),
+                new EventsAreAccurate(observed, findings),
+                new ClonesAreTheLastResort(observed, findings),
+                new PromotionsShareNoTimeline(findings),
+                new AgentsAreRestarted(observed, findings),
+                new KillsHaveCauses(observed, findings),
+                new OnlyMembersAct(observed, findings),
+                new FreezesEnd(observed, findings, bounds.rto()),
+                new IsolatedPrimariesFreeze(observed, extensions.waivers(), findings, bounds.rto()),
+                new PostmastersOutliveOurFaults(observed, findings, bounds.rto()),
+                new WritableOnlyUntilDeadline(observed, exemptions, extensions, revocations, findings),
+                new DemotionIsFinal(observed, findings),
+                new MembersAcknowledgeFailsafe(observed, findings, bounds.rto()),
+                new NoCandidateWithoutEtcd(observed, findings),
+                new PersistBeforeAnswer(observed, findings),
+                new DetachedStandbysStayDetached(observed, disks, rpo, findings),
+                new KeyBeforePromotion(observed, exemptions, extensions, findings),
+                new DataIsNeverDeletedUnreplaced(observed, findings),
+                new NoCrashes(findings),
                 decisions);
     }
 
@@ -276,7 +276,7 @@ public final class Checkers implements History.Listener {
         checkers.ofWrites = onlySafety(checkers.ofWrites);
         checkers.ofLocalWrites = onlySafety(checkers.ofLocalWrites);
         checkers.ofReports = onlySafety(checkers.ofReports);
-        checkers.ofJournal = List.of(new OneWriterPerSequenceNumber(checkers.verdicts));
+        checkers.ofJournal = List.of(new OneWriterPerSequenceNumber(checkers.findings));
         return checkers;
     }
 
@@ -292,7 +292,7 @@ public final class Checkers implements History.Listener {
     }
 
     /** The trial has faults of storage, so every acknowledged write is tracked. Call it before the trial begins. */
-    public void distrustDisks() {
+    public void expectStorageFaults() {
         for (var checker : all) {
             if (checker instanceof ReadableCommitsSurvive commits) {
                 commits.enable();
@@ -311,67 +311,67 @@ public final class Checkers implements History.Listener {
     }
 
     /** Loads the journal from before the trial, without checking it. */
-    public void recall(List<EventPersisted> earlier) {
-        earlier.forEach(event -> scene.on(0, event));
+    public void preload(List<EventPersisted> earlier) {
+        earlier.forEach(event -> observed.on(0, event));
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
+    public void on(long atNanos, TraceEvent traceEvent) {
         if (ended) {
             return;
         }
         for (var i = 0; i < ofJournal.size(); i++) {
-            ofJournal.get(i).on(atNanos, happening);
+            ofJournal.get(i).on(atNanos, traceEvent);
         }
         if (!ofJournal.isEmpty()) {
-            var wasOpen = scene.forks().isOpen();
-            scene.forks().on(happening);
-            if (scene.forks().isOpen() && !wasOpen) {
-                verdicts.excused(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, Exemption.TWO_ACCOUNTS.reason());
+            var wasOpen = observed.forks().isOpen();
+            observed.forks().on(traceEvent);
+            if (observed.forks().isOpen() && !wasOpen) {
+                findings.exempted(Invariant.PEOPLE_ARE_TOLD_WHAT_IS_SO, Exemption.JOURNAL_FORKED.reason());
             }
         }
-        inOrder.on(atNanos, happening);
+        inOrder.on(atNanos, traceEvent);
         if (!ofJournal.isEmpty()) {
-            scene.followJournal(happening);
+            observed.followJournal(traceEvent);
         }
     }
 
-    private void judge(long atNanos, Happening happening) {
+    private void judge(long atNanos, TraceEvent traceEvent) {
         nowNanos = atNanos;
-        if (happening instanceof WriteAcknowledged write) {
-            tell(write.local() ? ofLocalWrites : ofWrites, atNanos, happening);
+        if (traceEvent instanceof WriteAcknowledged write) {
+            tell(write.local() ? ofLocalWrites : ofWrites, atNanos, traceEvent);
             return;
         }
-        if (happening instanceof WriteFailed || happening instanceof WriteUnknown) {
+        if (traceEvent instanceof WriteFailed || traceEvent instanceof WriteUnknown) {
             return;
         }
-        if (happening instanceof Heard) {
-            tell(ofReports, atNanos, happening);
-            scene.on(atNanos, happening);
+        if (traceEvent instanceof Heard) {
+            tell(ofReports, atNanos, traceEvent);
+            observed.on(atNanos, traceEvent);
             return;
         }
-        vouches.on(atNanos, happening);
-        rpo.on(happening);
-        revocations.on(atNanos, happening);
-        tell(all, atNanos, happening);
-        scene.on(atNanos, happening);
-        if (happening instanceof BecameWritable became) {
+        extensions.on(atNanos, traceEvent);
+        rpo.on(traceEvent);
+        revocations.on(atNanos, traceEvent);
+        tell(all, atNanos, traceEvent);
+        observed.on(atNanos, traceEvent);
+        if (traceEvent instanceof BecameWritable became) {
             losses.after(atNanos, became);
         }
     }
 
-    private static void tell(Checker[] checkers, long atNanos, Happening happening) {
+    private static void tell(Checker[] checkers, long atNanos, TraceEvent traceEvent) {
         for (var checker : checkers) {
-            checker.on(atNanos, happening);
+            checker.on(atNanos, traceEvent);
         }
     }
 
     /** Ends the trial at the time of its last event. */
-    public void end(Truth truth) {
+    public void end(FinalState finalState) {
         for (var checker : all) {
-            checker.end(nowNanos, truth);
+            checker.end(nowNanos, finalState);
         }
-        ofJournal.forEach(checker -> checker.end(nowNanos, truth));
+        ofJournal.forEach(checker -> checker.end(nowNanos, finalState));
         ended = true;
     }
 
@@ -386,8 +386,8 @@ public final class Checkers implements History.Listener {
     }
 
     /** How often each exemption was used, by invariant number and reason. */
-    public SortedMap<String, Integer> excused() {
-        return verdicts.excused();
+    public SortedMap<String, Integer> exempted() {
+        return findings.exempted();
     }
 
     /**
@@ -395,20 +395,20 @@ public final class Checkers implements History.Listener {
      * Call it before the trial begins.
      */
     public void expectOperations(Disks disks, boolean underPatroni) {
-        var commits = new NoLossWithoutConsent(scene, disks, rpo, verdicts);
+        var commits = new NoLossWithoutConsent(observed, disks, rpo, findings);
         consent = Optional.of(commits);
         for (var checkers : List.of(all, ofWrites, ofLocalWrites)) {
             checkers[List.of(checkers).indexOf(losses)] = commits;
         }
-        all = Stream.concat(Stream.of(all), Stream.of(new OnePrimaryAtATime(scene, revocations, verdicts)))
+        all = Stream.concat(Stream.of(all), Stream.of(new OnePrimaryAtATime(observed, revocations, findings)))
                 .toArray(Checker[]::new);
         if (underPatroni) {
-            scene.beginUnderPatroni();
+            observed.beginUnderPatroni();
         }
     }
 
     /** Counts an exemption that was found outside of the checkers. */
-    public void excuse(Invariant invariant, Exemption exemption) {
-        verdicts.excused(invariant, exemption.reason());
+    public void exempt(Invariant invariant, Exemption exemption) {
+        findings.exempted(invariant, exemption.reason());
     }
 }

@@ -26,7 +26,7 @@ public enum Exemption {
     AGENT_AND_WATCHDOG_GONE(
             Kind.DESIGN_LIMIT, "agent and watchdog process failed together", "agent and deadman gone at once"),
     ORCHESTRATOR_CLOCK_SET(Kind.DESIGN_LIMIT, "the orchestrator's clock was set"),
-    TWO_ACCOUNTS(Kind.DESIGN_LIMIT, "an orchestrator without etcd recorded events while agents decided"),
+    JOURNAL_FORKED(Kind.DESIGN_LIMIT, "an orchestrator without etcd recorded events while agents decided"),
     WAL_LOST_WITHOUT_TRACE(Kind.DESIGN_LIMIT, "a host lost flushed WAL, and no record of it was within reach"),
 
     OPERATOR_CHOSE_A_COPY(Kind.DESIGN_LIMIT, "an operator had to choose between two copies of the data"),

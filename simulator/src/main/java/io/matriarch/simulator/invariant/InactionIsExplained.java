@@ -11,12 +11,12 @@ import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.FaultArea;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.JournalRead;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.JournalRead;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 
 /** If a primary is suspected for long without a failover, the journal records the reason. */
@@ -31,37 +31,37 @@ final class InactionIsExplained implements Checker {
     /** The longest wait for a primary that an operator has restarted. */
     private static final long RESTARTED_NANOS = Duration.ofSeconds(15).toNanos();
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
 
-    /** Since when a reason is due; {@link Scene#NEVER} if none is. */
-    private long owedSinceNanos = Scene.NEVER;
+    /** Since when a reason is due; {@link ObservedState#NEVER} if none is. */
+    private long owedSinceNanos = ObservedState.NEVER;
 
-    InactionIsExplained(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    InactionIsExplained(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     @Override
-    public boolean hearsReports() {
+    public boolean needsReports() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (owedSinceNanos != Scene.NEVER && atNanos - owedSinceNanos > SAID_NANOS) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (owedSinceNanos != ObservedState.NEVER && atNanos - owedSinceNanos > SAID_NANOS) {
             judge(atNanos);
-            owedSinceNanos = Scene.NEVER;
+            owedSinceNanos = ObservedState.NEVER;
         }
-        if (happening instanceof EventPersisted persisted) {
+        if (traceEvent instanceof EventPersisted persisted) {
             onEvent(atNanos, persisted.event());
-        } else if (owedSinceNanos != Scene.NEVER && happening instanceof JournalRead) {
+        } else if (owedSinceNanos != ObservedState.NEVER && traceEvent instanceof JournalRead) {
             owedSinceNanos = atNanos;
         }
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
-        var after = scene.journal().map(state -> state.evolve(event));
+        var after = observed.journal().map(state -> state.evolve(event));
         if (event instanceof LeaderSuspected suspected) {
             owedSinceNanos = isBeingRestarted(suspected.leader()) ? atNanos + RESTARTED_NANOS : atNanos;
         } else if (event instanceof FailoverDeferred
@@ -71,13 +71,13 @@ final class InactionIsExplained implements Checker {
                 || after.filter(state ->
                                 state.suspicion().isPresent() && state.change().isEmpty())
                         .isEmpty()) {
-            owedSinceNanos = Scene.NEVER;
+            owedSinceNanos = ObservedState.NEVER;
         }
     }
 
     /** The journal already shows an operator's restart as a task. */
     private boolean isBeingRestarted(InstanceId leader) {
-        return scene.journal()
+        return observed.journal()
                 .flatMap(state -> state.instance(leader))
                 .flatMap(InstanceState::task)
                 .filter(task -> task.kind() == TaskKind.RESTART)
@@ -87,16 +87,16 @@ final class InactionIsExplained implements Checker {
     /** An operator's task on the primary is a recorded reason. */
     private boolean isWorkOnTheLeader(ClusterEvent event) {
         return event instanceof InstanceTaskStarted started
-                && scene.journal()
+                && observed.journal()
                         .flatMap(ClusterState::leader)
                         .filter(leader -> leader.instance().equals(started.instance()))
                         .isPresent();
     }
 
     private void judge(long atNanos) {
-        if (scene.troubles().felt(atNanos, RECOVERED_NANOS).stream()
-                .noneMatch(trouble -> trouble.fault().kind().area() == FaultArea.ORCHESTRATOR)) {
-            verdicts.violated(
+        if (observed.faults().active(atNanos, RECOVERED_NANOS).stream()
+                .noneMatch(injected -> injected.fault().kind().area() == FaultArea.ORCHESTRATOR)) {
+            findings.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
                     "the leader has been suspected for %d s without a failover, and the journal records no reason"

@@ -13,15 +13,15 @@ import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.CommandAnswered;
-import io.matriarch.simulator.history.Happening.CommandGiven;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.OrchestratorEnded;
-import io.matriarch.simulator.history.Happening.PersistFailed;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.CommandAnswered;
+import io.matriarch.simulator.history.TraceEvent.CommandGiven;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.OrchestratorEnded;
+import io.matriarch.simulator.history.TraceEvent.PersistFailed;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,16 +30,16 @@ import java.util.Map;
 
 /**
  * At the end of a trial no change of primary, suspicion, rollout or task has been open for longer than {@link
- * #PATIENCE} since the faults ended. Every command was answered, unless its orchestrator died or its journal failed.
+ * #TIMEOUT} since the faults ended. Every command was answered, unless its orchestrator died or its journal failed.
  * Tasks are tracked from the events, because a state that has lost one would not show it.
  */
 final class NoOperationStuck implements Checker {
 
     /** Longer than any wait that the policy knows, and several attempts. */
-    static final Duration PATIENCE = Duration.ofSeconds(40);
+    static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final List<Open> commands = new ArrayList<>();
     private long changeSince;
     private long suspicionSince;
@@ -52,33 +52,33 @@ final class NoOperationStuck implements Checker {
 
     private record Task(InstanceId instance, TaskKind kind, long sinceNanos) {}
 
-    NoOperationStuck(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    NoOperationStuck(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof EventPersisted persisted) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof EventPersisted persisted) {
             onPersisted(atNanos);
             followTasks(atNanos, persisted.event());
-        } else if (happening instanceof CommandGiven(var command)) {
+        } else if (traceEvent instanceof CommandGiven(var command)) {
             commands.add(new Open(command, atNanos));
-        } else if (happening instanceof CommandAnswered(var command, var _, var _)) {
+        } else if (traceEvent instanceof CommandAnswered(var command, var _, var _)) {
             for (var i = 0; i < commands.size(); i++) {
                 if (commands.get(i).command().equals(command)) {
                     commands.remove(i);
                     break;
                 }
             }
-        } else if (happening instanceof OrchestratorEnded || happening instanceof PersistFailed) {
+        } else if (traceEvent instanceof OrchestratorEnded || traceEvent instanceof PersistFailed) {
             commands.clear();
         }
     }
 
     /** The observed state precedes the event, so anything that is not open in it opens now at the earliest. */
     private void onPersisted(long atNanos) {
-        var state = scene.journal();
+        var state = observed.journal();
         if (state.flatMap(s -> s.change()).isEmpty()) {
             changeSince = atNanos;
         }
@@ -106,11 +106,11 @@ final class NoOperationStuck implements Checker {
     }
 
     @Override
-    public void end(long atNanos, Truth truth) {
-        if (scene.healedNanos() == Scene.NEVER) {
+    public void end(long atNanos, FinalState finalState) {
+        if (observed.healedNanos() == ObservedState.NEVER) {
             return;
         }
-        var state = scene.journal();
+        var state = observed.journal();
         state.flatMap(s -> s.change())
                 .map(LeadershipChange::subject)
                 .filter(_ -> isTooLong(atNanos, changeSince))
@@ -134,10 +134,10 @@ final class NoOperationStuck implements Checker {
     }
 
     private boolean isTooLong(long nowNanos, long sinceNanos) {
-        return nowNanos - Math.max(sinceNanos, scene.healedNanos()) > PATIENCE.toNanos();
+        return nowNanos - Math.max(sinceNanos, observed.healedNanos()) > TIMEOUT.toNanos();
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.NO_OPERATION_STUCK, atNanos, what);
+        findings.violated(Invariant.NO_OPERATION_STUCK, atNanos, what);
     }
 }

@@ -8,17 +8,17 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.CommandGiven;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.StreamingBegan;
-import io.matriarch.simulator.history.Happening.StreamingEnded;
-import io.matriarch.simulator.invariant.internal.failover.WhoCanLeadLeads;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.CommandGiven;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
+import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
+import io.matriarch.simulator.invariant.internal.failover.EligibleStandbyIsPromoted;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Declared;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -36,46 +36,46 @@ final class StandbyClustersFollow implements Checker {
     /** The time that a standby needs to stream again after a fault, including a clone. */
     private static final long RECOVERY_NANOS = Duration.ofSeconds(20).toNanos();
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final long rtoNanos;
     private final Map<InstanceId, InstanceId> streams = new TreeMap<>();
     private boolean declared;
     private long followedNanos;
 
-    StandbyClustersFollow(Scene scene, Verdicts verdicts, Duration rto) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    StandbyClustersFollow(ObservedState observed, Findings findings, Duration rto) {
+        this.observed = observed;
+        this.findings = findings;
         this.rtoNanos = rto.toNanos();
     }
 
     @Override
-    public boolean hearsReports() {
+    public boolean needsReports() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof CommandGiven(ClusterCommand.Apply(var spec))) {
-            declared = spec.settings().inside().upstream().isPresent();
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof CommandGiven(ClusterCommand.Apply(var spec))) {
+            declared = spec.settings().databaseSettings().upstream().isPresent();
         }
-        if (scene.outside().isEmpty()) {
+        if (observed.externalUpstream().isEmpty()) {
             return;
         }
-        if (happening instanceof StreamingBegan(var instance, var upstream, var _)) {
+        if (traceEvent instanceof StreamingBegan(var instance, var upstream, var _)) {
             streams.put(instance, upstream);
-        } else if (happening instanceof StreamingEnded(var instance, var _)) {
+        } else if (traceEvent instanceof StreamingEnded(var instance, var _)) {
             streams.remove(instance);
-        } else if (happening instanceof BecameWritable became) {
+        } else if (traceEvent instanceof BecameWritable became) {
             violated(atNanos, became.instance() + " accepts writes in a standby cluster");
-        } else if (happening instanceof EventPersisted persisted
+        } else if (traceEvent instanceof EventPersisted persisted
                 && persisted.event() instanceof PromotionStarted started
                 && declared) {
             violated(atNanos, started.leader() + " is promoted although the cluster is declared as a standby cluster");
         }
-        if (!scene.isBuilt() || isFollowing(atNanos)) {
+        if (!observed.isBuilt() || isFollowing(atNanos)) {
             followedNanos = atNanos;
-        } else if (atNanos - Math.max(followedNanos, scene.troubles().lastStirNanos()) > rtoNanos) {
+        } else if (atNanos - Math.max(followedNanos, observed.faults().lastDisturbanceNanos()) > rtoNanos) {
             judge(atNanos);
             followedNanos = atNanos;
         }
@@ -83,15 +83,15 @@ final class StandbyClustersFollow implements Checker {
 
     /** It accepts no writes, so it goes on without the key. */
     private Optional<InstanceId> leaderCutFromEtcd(long atNanos) {
-        return scene.journal()
+        return observed.journal()
                 .flatMap(ClusterState::leader)
                 .map(Leadership::instance)
-                .filter(leader -> scene.troubles().felt(atNanos, 0).stream()
-                        .anyMatch(trouble -> trouble.fault() instanceof Fault.CutFromEtcd && trouble.hits(leader)));
+                .filter(leader -> observed.faults().active(atNanos, 0).stream()
+                        .anyMatch(injected -> injected.fault() instanceof Fault.CutFromEtcd && injected.hits(leader)));
     }
 
     private boolean isFollowing(long atNanos) {
-        return scene.holder()
+        return observed.holder()
                 .or(() -> leaderCutFromEtcd(atNanos))
                 .map(streams::get)
                 .filter(upstream -> !isMember(upstream))
@@ -99,35 +99,35 @@ final class StandbyClustersFollow implements Checker {
     }
 
     private boolean isMember(InstanceId server) {
-        return scene.journal().flatMap(state -> state.instance(server)).isPresent();
+        return observed.journal().flatMap(state -> state.instance(server)).isPresent();
     }
 
     private void judge(long atNanos) {
-        if (scene.troubles().felt(atNanos, rtoNanos).stream()
-                .anyMatch(trouble ->
-                        trouble.fault() instanceof Fault.OnUpstream || WhoCanLeadLeads.holdsUp(scene, trouble))) {
+        if (observed.faults().active(atNanos, rtoNanos).stream()
+                .anyMatch(injected ->
+                        injected.fault() instanceof Fault.OnUpstream || EligibleStandbyIsPromoted.blocksFailover(observed, injected))) {
             return;
         }
-        heir(atNanos, scene.journal().orElseThrow())
-                .ifPresent(heir -> verdicts.violated(
+        successor(atNanos, observed.journal().orElseThrow())
+                .ifPresent(successor -> findings.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
                         "no standby leader has streamed from the upstream for %d s and no new fault has occurred for %d s, although %s is eligible"
-                                .formatted((atNanos - followedNanos) / 1_000_000_000, rtoNanos / 1_000_000_000, heir)));
+                                .formatted((atNanos - followedNanos) / 1_000_000_000, rtoNanos / 1_000_000_000, successor)));
     }
 
-    private Optional<InstanceId> heir(long atNanos, ClusterState state) {
+    private Optional<InstanceId> successor(long atNanos, ClusterState state) {
         return state.instances().values().stream()
-                .filter(instance -> Declared.toLead(instance.spec())
+                .filter(instance -> Declared.mayBePromoted(instance.spec())
                         && instance.membership() == Membership.JOINED
                         && instance.task().isEmpty()
-                        && scene.troubles().felt(atNanos, rtoNanos + RECOVERY_NANOS).stream()
-                                .noneMatch(trouble -> trouble.hits(instance.id())))
+                        && observed.faults().active(atNanos, rtoNanos + RECOVERY_NANOS).stream()
+                                .noneMatch(injected -> injected.hits(instance.id())))
                 .map(InstanceState::id)
                 .findFirst();
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.WRITABLE_ONLY_UNDER_AUTHORITY, atNanos, what);
+        findings.violated(Invariant.WRITABLE_ONLY_UNDER_AUTHORITY, atNanos, what);
     }
 }

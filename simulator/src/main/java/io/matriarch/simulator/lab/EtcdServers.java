@@ -1,6 +1,6 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.Etcd;
+import io.matriarch.installation.LocalEtcd;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.Programs;
 import java.util.ArrayList;
@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 /** The members of etcd, each on its own host, and their faults. */
 public final class EtcdServers {
 
-    private final Etcd etcd;
-    private final List<Etcd.Member> members;
+    private final LocalEtcd etcd;
+    private final List<LocalEtcd.Member> members;
 
-    EtcdServers(Etcd etcd, List<Etcd.Member> members) {
+    EtcdServers(LocalEtcd etcd, List<LocalEtcd.Member> members) {
         this.etcd = etcd;
         this.members = List.copyOf(members);
     }
@@ -63,7 +63,7 @@ public final class EtcdServers {
     }
 
     /** Only the leader itself can hand over. */
-    private static boolean moves(Etcd.Member from, Etcd.Member to) {
+    private static boolean moves(LocalEtcd.Member from, LocalEtcd.Member to) {
         try {
             var id = etcdctl(to.url(), "endpoint", "status", "--write-out=json")
                     .replaceFirst("(?s).*\"member_id\":(\\d+).*", "$1");
@@ -76,7 +76,7 @@ public final class EtcdServers {
 
     /** The value of the leader key; empty if it is free or etcd does not answer. */
     public String holder(String key) {
-        var urls = members.stream().map(Etcd.Member::url).collect(Collectors.joining(","));
+        var urls = members.stream().map(LocalEtcd.Member::url).collect(Collectors.joining(","));
         try {
             return etcdctl(urls, "get", key, "--print-value-only");
         } catch (InstallationFailure noAnswer) {

@@ -1,16 +1,16 @@
 package io.matriarch.simulator.lab;
 
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Api;
-import io.matriarch.installation.Children;
-import io.matriarch.installation.Etcd;
-import io.matriarch.installation.Host;
+import io.matriarch.installation.OrchestratorApi;
+import io.matriarch.installation.ChildProcesses;
+import io.matriarch.installation.LocalEtcd;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.OrchestratorProcess;
 import io.matriarch.installation.Programs;
 import io.matriarch.installation.Sshd;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
@@ -42,42 +42,42 @@ public final class Lab implements AutoCloseable {
     private static final Path POSTGRES = Path.of("/usr/lib/postgresql");
     private static final String TOKEN = "live-laboratory";
 
-    private final Net net;
+    private final LabNetwork net;
     private final ClusterSettings settings;
-    private final Time time;
+    private final RealTime time;
     private final Account account = Account.unprivileged();
     private final Programs programs = Programs.find();
     private final Namespaces namespaces;
-    private final Workplace workplace;
-    private final Children children;
-    private final Api api;
+    private final WorkDirectory workDirectory;
+    private final ChildProcesses children;
+    private final OrchestratorApi api;
     private final OrchestratorServer orchestrator;
-    private final List<Etcd.Member> members = new ArrayList<>();
+    private final List<LocalEtcd.Member> members = new ArrayList<>();
     private final EtcdServers etcd;
     private final List<LabHost> hosts = new ArrayList<>();
     private Optional<Path> keptLogs = Optional.empty();
 
-    private Lab(Net net, ClusterSettings settings, Namespaces namespaces, Time time) {
+    private Lab(LabNetwork net, ClusterSettings settings, Namespaces namespaces, RealTime time) {
         this.net = net;
         this.settings = settings;
         this.time = time;
         this.namespaces = namespaces;
-        workplace = Workplace.create(NAME, account);
-        children = new Children(workplace);
-        api = new Api(
+        workDirectory = WorkDirectory.create(NAME, account);
+        children = new ChildProcesses(workDirectory);
+        api = new OrchestratorApi(
                 URI.create("http://%s:%d".formatted(net.addressOfOrchestrator(), LabFiles.HTTP)),
                 LabFiles.CLUSTER,
                 TOKEN);
-        orchestrator = new OrchestratorServer(net.orchestrator(), children, workplace, api, time);
+        orchestrator = new OrchestratorServer(net.orchestrator(), children, workDirectory, api, time);
         IntStream.rangeClosed(1, ETCD_MEMBERS)
-                .mapToObj(number -> new Etcd.Member(
+                .mapToObj(number -> new LocalEtcd.Member(
                         net.etcd(number),
                         net.addressOfEtcd(number),
                         ETCD_CLIENT,
                         ETCD_PEER,
                         Namespaces.inside(net.etcd(number))))
                 .forEach(members::add);
-        etcd = new EtcdServers(new Etcd(children, programs, account, workplace, members, time), members);
+        etcd = new EtcdServers(new LocalEtcd(children, programs, account, workDirectory, members, time), members);
     }
 
     /**
@@ -86,13 +86,13 @@ public final class Lab implements AutoCloseable {
      * @param told receives a message for each step
      * @throws InstallationFailure if that fails, with the reason
      */
-    public static Lab build(Net net, ClusterSettings settings, int nodes, Time time, Consumer<String> told)
+    public static Lab build(LabNetwork net, ClusterSettings settings, int nodes, RealTime time, Consumer<String> told)
             throws InterruptedException {
         return build(OrchestratorProcess.ownJar(), net, settings, nodes, time, told);
     }
 
     /** The same with the orchestrator of {@code jar}. After a restart the orchestrator is of this build. */
-    public static Lab build(Path jar, Net net, ClusterSettings settings, int nodes, Time time, Consumer<String> told)
+    public static Lab build(Path jar, LabNetwork net, ClusterSettings settings, int nodes, RealTime time, Consumer<String> told)
             throws InterruptedException {
         return build(jar, "", net, settings, nodes, time, told);
     }
@@ -101,10 +101,10 @@ public final class Lab implements AutoCloseable {
     public static Lab build(
             Path jar,
             String configuration,
-            Net net,
+            LabNetwork net,
             ClusterSettings settings,
             int nodes,
-            Time time,
+            RealTime time,
             Consumer<String> told)
             throws InterruptedException {
         return build(
@@ -123,17 +123,17 @@ public final class Lab implements AutoCloseable {
             Path jar,
             String configuration,
             Function<Lab, String> inventory,
-            Net net,
+            LabNetwork net,
             ClusterSettings settings,
             int nodes,
-            Time time,
+            RealTime time,
             Consumer<String> told)
             throws InterruptedException {
         requirePrograms();
         var namespaces = Namespaces.claim(net);
         Lab lab;
         try {
-            Disk.removeOrphans("/tmp/" + NAME);
+            LoopDisk.removeOrphans("/tmp/" + NAME);
             lab = new Lab(net, settings, namespaces, time);
         } catch (RuntimeException e) {
             namespaces.close();
@@ -173,38 +173,38 @@ public final class Lab implements AutoCloseable {
         told.accept("hosts: %d with sshd and a disk each, on %s to %s"
                 .formatted(nodes, net.addressOfNode(1), net.addressOfNode(nodes)));
         var all = IntStream.rangeClosed(1, nodes)
-                .mapToObj(number -> new Host(
+                .mapToObj(number -> new LocalHost(
                         LabFiles.CLUSTER.instance(number),
                         net.addressOfNode(number),
                         Namespaces.inside(net.node(number))))
                 .toList();
-        var sshd = new Sshd(children, programs, account, workplace, LabFiles.SSH, time);
+        var sshd = new Sshd(children, programs, account, workDirectory, LabFiles.SSH, time);
         sshd.prepare(all);
         for (var host : all) {
             bootNew(host, sshd);
         }
         told.accept("the orchestrator, on " + net.addressOfOrchestrator());
         namespaces.add(net.orchestrator(), net.addressOfOrchestrator());
-        workplace.write(
-                workplace.configuration(),
-                LabFiles.configuration(net, workplace, account.name(), members, "", TOKEN) + configuration);
+        workDirectory.write(
+                workDirectory.configuration(),
+                LabFiles.configuration(net, workDirectory, account.name(), members, "", TOKEN) + configuration);
         orchestrator.start(jar);
         told.accept("the cluster %s: pg_rto %s s, pg_rpo %,d bytes"
                 .formatted(LabFiles.CLUSTER, settings.rto().toSeconds(), settings.rpoBytes()));
         var inventory = declaration.apply(this);
-        workplace.write(workplace.inventory(), inventory);
-        api.apply(workplace.inventory().toString(), inventory);
-        if (!time.await(BUILD_LIMIT, this::isWell)) {
+        workDirectory.write(workDirectory.inventory(), inventory);
+        api.apply(workDirectory.inventory().toString(), inventory);
+        if (!time.await(BUILD_LIMIT, this::isHealthy)) {
             throw new InstallationFailure("the cluster did not start within %d s".formatted(BUILD_LIMIT.toSeconds()));
         }
     }
 
-    private void bootNew(Host host, Sshd sshd) throws InterruptedException {
+    private void bootNew(LocalHost host, Sshd sshd) throws InterruptedException {
         namespaces.add(net.node(host.instance().seq()), host.address());
-        var directory = workplace.node(host.instance());
-        var disk = Disk.create(workplace.root().resolve(host.instance() + ".disk"), directory);
+        var directory = workDirectory.node(host.instance());
+        var disk = LoopDisk.create(workDirectory.root().resolve(host.instance() + ".disk"), directory);
         var labHost =
-                new LabHost(host, net.node(host.instance().seq()), disk, workplace, account, psql(), sshd, namespaces);
+                new LabHost(host, net.node(host.instance().seq()), disk, workDirectory, account, psql(), sshd, namespaces);
         hosts.add(labHost);
         try {
             account.own(directory);
@@ -227,7 +227,7 @@ public final class Lab implements AutoCloseable {
     }
 
     /** Whether the orchestrator reports a primary, streaming standbys and no operation in progress. */
-    public boolean isWell() {
+    public boolean isHealthy() {
         try {
             var cluster = api.cluster();
             return cluster.rows().size() == hosts.size()
@@ -243,7 +243,7 @@ public final class Lab implements AutoCloseable {
         return LabFiles.CLUSTER;
     }
 
-    public Net net() {
+    public LabNetwork net() {
         return net;
     }
 
@@ -251,7 +251,7 @@ public final class Lab implements AutoCloseable {
         return settings;
     }
 
-    public Time time() {
+    public RealTime time() {
         return time;
     }
 
@@ -264,20 +264,20 @@ public final class Lab implements AutoCloseable {
     }
 
     public List<String> etcdUrls() {
-        return members.stream().map(Etcd.Member::url).toList();
+        return members.stream().map(LocalEtcd.Member::url).toList();
     }
 
     /** The addresses of etcd's members, for partitions. */
     public List<String> etcdAddresses() {
-        return members.stream().map(Etcd.Member::address).toList();
+        return members.stream().map(LocalEtcd.Member::address).toList();
     }
 
     public OrchestratorServer orchestrator() {
         return orchestrator;
     }
 
-    public Workplace files() {
-        return workplace;
+    public WorkDirectory files() {
+        return workDirectory;
     }
 
     /** For the orchestrator's API. */
@@ -285,16 +285,16 @@ public final class Lab implements AutoCloseable {
         return TOKEN;
     }
 
-    public Api api() {
+    public OrchestratorApi api() {
         return api;
     }
 
     /** Starts the agent of a host as its systemd unit does at boot, with no orchestrator. */
     public void startAgent(LabHost host) {
-        var service = workplace.node(host.instance()).resolve("agent/service.sh");
+        var service = workDirectory.node(host.instance()).resolve("agent/service.sh");
         var command = new ArrayList<>(Namespaces.inside(net.node(host.instance().seq())));
         command.addAll(account.running(List.of("sh", service.toString(), "run")));
-        children.start("unit-" + host.instance(), workplace.root(), command);
+        children.start("unit-" + host.instance(), workDirectory.root(), command);
     }
 
     /** The holder of the leader key; empty if it is free or etcd does not answer. */
@@ -343,7 +343,7 @@ public final class Lab implements AutoCloseable {
     }
 
     private void tearDown() {
-        children.noMore();
+        children.stopStarting();
         api.close();
         hosts.forEach(LabHost::thawDisk);
         try {
@@ -357,21 +357,21 @@ public final class Lab implements AutoCloseable {
         keptLogs.ifPresent(directory -> hosts.forEach(host -> host.saveLogs(directory)));
         hosts.forEach(LabHost::removeDisk);
         if (keptLogs.isEmpty() || moveRecords(keptLogs.get())) {
-            workplace.delete();
+            workDirectory.delete();
         } else {
-            workplace.deleteAllButRecords();
+            workDirectory.deleteAllButRecords();
         }
     }
 
     /** Returns false if some files could not be moved. */
     private boolean moveRecords(Path directory) {
-        try (var logs = Files.list(workplace.logs())) {
+        try (var logs = Files.list(workDirectory.logs())) {
             for (var log : logs.toList()) {
                 Files.move(log, directory.resolve(log.getFileName()));
             }
             // The orchestrator's copies of the agent's jar and runtime.
-            new Workplace(workplace.orchestrator().resolve("agent")).delete();
-            Files.move(workplace.orchestrator(), directory.resolve("orchestrator"));
+            new WorkDirectory(workDirectory.orchestrator().resolve("agent")).delete();
+            Files.move(workDirectory.orchestrator(), directory.resolve("orchestrator"));
             return true;
         } catch (IOException stays) {
             return false;

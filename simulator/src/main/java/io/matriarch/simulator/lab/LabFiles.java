@@ -1,8 +1,8 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.Etcd;
-import io.matriarch.installation.Host;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.LocalEtcd;
+import io.matriarch.installation.LocalHost;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
@@ -24,7 +24,7 @@ final class LabFiles {
     private LabFiles() {}
 
     /** The inventory, in YAML. */
-    static String inventory(List<Host> hosts, ClusterSettings settings) {
+    static String inventory(List<LocalHost> hosts, ClusterSettings settings) {
         return """
                 all:
                   vars: { pgbouncer_poolmode: transaction }
@@ -50,7 +50,7 @@ final class LabFiles {
                                 .collect(Collectors.joining()));
     }
 
-    private static String host(Host host) {
+    private static String host(LocalHost host) {
         return "        %s: { pg_seq: %d, pg_role: %s }\n"
                 .formatted(
                         host.address(), host.instance().seq(), host.instance().seq() == 1 ? "primary" : "replica");
@@ -69,7 +69,7 @@ final class LabFiles {
      * @param javaHome the agents' Java; empty to let them search for one
      */
     static String configuration(
-            Net net, Workplace workplace, String user, List<Etcd.Member> etcd, String javaHome, String token) {
+            LabNetwork net, WorkDirectory workDirectory, String user, List<LocalEtcd.Member> etcd, String javaHome, String token) {
         return """
                 matriarch {
                   http { listen = "%1$s:%2$d", token = "%3$s" }
@@ -91,13 +91,13 @@ final class LabFiles {
                         HTTP,
                         token,
                         AKKA,
-                        workplace.orchestrator(),
+                        workDirectory.orchestrator(),
                         etcd.stream().map(member -> '"' + member.url() + '"').collect(Collectors.joining(", ")),
                         user,
                         SSH,
-                        workplace.identity(),
-                        workplace.knownHosts(),
-                        workplace.nodes(),
+                        workDirectory.identity(),
+                        workDirectory.knownHosts(),
+                        workDirectory.nodes(),
                         javaHome.isEmpty() ? "" : "node.java-home = \"%s\"".formatted(javaHome));
     }
 }

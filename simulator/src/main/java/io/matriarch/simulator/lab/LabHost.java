@@ -1,12 +1,12 @@
 package io.matriarch.simulator.lab;
 
 import io.matriarch.installation.Account;
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.NodeProcesses;
 import io.matriarch.installation.Programs;
 import io.matriarch.installation.Sshd;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,23 +25,23 @@ import java.util.function.Predicate;
 public final class LabHost {
 
     private static final int ROUNDS = 5;
-    private static final int LAST_BREATH_SECONDS = 1;
+    private static final int EXIT_TIMEOUT_SECONDS = 1;
     private static final String POSTGRES = "postgres";
 
-    private final Host host;
+    private final LocalHost host;
     private final String namespace;
-    private final Disk disk;
-    private final Workplace workplace;
+    private final LoopDisk disk;
+    private final WorkDirectory workDirectory;
     private final Account account;
     private final Path psql;
     private final Sshd sshd;
     private final Namespaces namespaces;
 
     LabHost(
-            Host host,
+            LocalHost host,
             String namespace,
-            Disk disk,
-            Workplace workplace,
+            LoopDisk disk,
+            WorkDirectory workDirectory,
             Account account,
             Path psql,
             Sshd sshd,
@@ -49,7 +49,7 @@ public final class LabHost {
         this.host = host;
         this.namespace = namespace;
         this.disk = disk;
-        this.workplace = workplace;
+        this.workDirectory = workDirectory;
         this.account = account;
         this.psql = psql;
         this.sshd = sshd;
@@ -157,7 +157,7 @@ public final class LabHost {
 
     /** Copies the logs of PostgreSQL and the agent to {@code directory}, before the disk is removed. */
     void saveLogs(Path directory) {
-        var home = workplace.node(host.instance());
+        var home = workDirectory.node(host.instance());
         for (var part : List.of("logs", "agent")) {
             var target = directory.resolve(host.instance() + "-" + part);
             try (var files = Files.walk(home.resolve(part), part.equals("agent") ? 1 : Integer.MAX_VALUE)) {
@@ -180,7 +180,7 @@ public final class LabHost {
 
     /** {@code kill -9} of the postmaster; the other processes exit when they notice. Returns whether there was one. */
     public boolean killPostmaster() {
-        var postmaster = NodeProcesses.postmaster(workplace.postmasterPid(host.instance()));
+        var postmaster = NodeProcesses.postmaster(workDirectory.postmasterPid(host.instance()));
         return postmaster.isPresent()
                 && ProcessHandle.of(postmaster.getAsInt())
                         .map(ProcessHandle::destroyForcibly)
@@ -199,7 +199,7 @@ public final class LabHost {
 
     /** SIGSTOP to the agent, or SIGCONT. */
     public void freezeAgent(boolean frozen) {
-        signalAll(frozen, process -> NodeProcesses.isAgent(process) && !NodeProcesses.isDeadman(process));
+        signalAll(frozen, process -> NodeProcesses.isAgent(process) && !NodeProcesses.isWatchdog(process));
     }
 
     public boolean hasAgent() {
@@ -207,19 +207,19 @@ public final class LabHost {
     }
 
     /** {@code kill -9} of the watchdog; waits up to a second for its exit. */
-    public void killDeadman() {
-        kill(matching(NodeProcesses::isDeadman));
+    public void killWatchdog() {
+        kill(matching(NodeProcesses::isWatchdog));
     }
 
-    public boolean hasDeadman() {
-        return !matching(NodeProcesses::isDeadman).isEmpty();
+    public boolean hasWatchdog() {
+        return !matching(NodeProcesses::isWatchdog).isEmpty();
     }
 
     private static void kill(List<ProcessHandle> processes) {
         processes.forEach(ProcessHandle::destroyForcibly);
         for (var process : processes) {
             try {
-                process.onExit().get(LAST_BREATH_SECONDS, TimeUnit.SECONDS);
+                process.onExit().get(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (TimeoutException | ExecutionException waitsForADiskThatDoesNotAnswer) {
                 // It exits when the disk responds again.
             } catch (InterruptedException stopping) {
@@ -234,7 +234,7 @@ public final class LabHost {
     }
 
     private List<ProcessHandle> agents() {
-        return matching(process -> NodeProcesses.isAgent(process) && !NodeProcesses.isDeadman(process));
+        return matching(process -> NodeProcesses.isAgent(process) && !NodeProcesses.isWatchdog(process));
     }
 
     /** Repeats until no new process has appeared. */
@@ -277,7 +277,7 @@ public final class LabHost {
         }
     }
 
-    Host host() {
+    LocalHost host() {
         return host;
     }
 
@@ -294,7 +294,7 @@ public final class LabHost {
     }
 
     Path sockets() {
-        return workplace.node(host.instance()).resolve("sockets");
+        return workDirectory.node(host.instance()).resolve("sockets");
     }
 
     /** Runs SQL on this host as the superuser; empty if it fails or takes more than 5 s. */
@@ -321,8 +321,8 @@ public final class LabHost {
     }
 
     /** The history file of a timeline; empty if there is none. */
-    public Optional<String> historyOf(int timeline) {
-        var file = workplace.node(host.instance()).resolve("data/pg_wal").resolve("%08X.history".formatted(timeline));
+    public Optional<String> timelineHistory(int timeline) {
+        var file = workDirectory.node(host.instance()).resolve("data/pg_wal").resolve("%08X.history".formatted(timeline));
         try {
             return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
         } catch (IOException unreadable) {

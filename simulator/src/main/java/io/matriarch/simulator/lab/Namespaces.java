@@ -22,10 +22,10 @@ final class Namespaces implements AutoCloseable {
     private static final int BITS = 24;
     private static final int ROUNDS = 50;
 
-    private final Net net;
+    private final LabNetwork net;
     private final FileChannel lock;
 
-    private Namespaces(Net net, FileChannel lock) {
+    private Namespaces(LabNetwork net, FileChannel lock) {
         this.net = net;
         this.lock = lock;
     }
@@ -35,7 +35,7 @@ final class Namespaces implements AutoCloseable {
      *
      * @throws InstallationFailure if another lab of that name is running on this machine
      */
-    static Namespaces claim(Net net) {
+    static Namespaces claim(LabNetwork net) {
         var file = LOCKS.resolve("matriarch-lab-%s.lock".formatted(net.prefix()));
         try {
             var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);

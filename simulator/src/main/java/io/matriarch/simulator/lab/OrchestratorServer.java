@@ -1,25 +1,25 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.Api;
-import io.matriarch.installation.Children;
+import io.matriarch.installation.OrchestratorApi;
+import io.matriarch.installation.ChildProcesses;
 import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import java.nio.file.Path;
 
 /** The orchestrator's process on its host. */
 public final class OrchestratorServer {
 
     private final String namespace;
-    private final Children children;
-    private final Workplace workplace;
-    private final Api api;
-    private final Time time;
+    private final ChildProcesses children;
+    private final WorkDirectory workDirectory;
+    private final OrchestratorApi api;
+    private final RealTime time;
 
-    OrchestratorServer(String namespace, Children children, Workplace workplace, Api api, Time time) {
+    OrchestratorServer(String namespace, ChildProcesses children, WorkDirectory workDirectory, OrchestratorApi api, RealTime time) {
         this.namespace = namespace;
         this.children = children;
-        this.workplace = workplace;
+        this.workDirectory = workDirectory;
         this.api = api;
         this.time = time;
     }
@@ -30,7 +30,7 @@ public final class OrchestratorServer {
     }
 
     void start(Path jar) throws InterruptedException {
-        OrchestratorProcess.start(children, workplace, Namespaces.inside(namespace), api, time, jar);
+        OrchestratorProcess.start(children, workDirectory, Namespaces.inside(namespace), api, time, jar);
     }
 
     /** {@code kill -9}. */

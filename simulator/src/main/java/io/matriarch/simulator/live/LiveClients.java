@@ -2,7 +2,7 @@ package io.matriarch.simulator.live;
 
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import java.sql.Connection;
@@ -24,13 +24,13 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class LiveClients {
 
-    private static final Duration LAST_WORDS = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final String TABLE = "create table if not exists written (id bigint primary key)";
 
     private final Lab lab;
     private final AtomicLong numbers;
-    private final Observations observations;
-    private final Observations inside;
+    private final LiveTrace observations;
+    private final LiveTrace inside;
     private final List<Thread> threads = new ArrayList<>();
     private final Set<InstanceId> leading = new TreeSet<>();
     private Optional<InstanceId> lastLeader = Optional.empty();
@@ -40,7 +40,7 @@ final class LiveClients {
      * @param numbers counts the writes of all trials
      * @param inside receives the local clients' events
      */
-    LiveClients(Lab lab, AtomicLong numbers, Observations observations, Observations inside) {
+    LiveClients(Lab lab, AtomicLong numbers, LiveTrace observations, LiveTrace inside) {
         this.lab = lab;
         this.numbers = numbers;
         this.observations = observations;
@@ -63,7 +63,7 @@ final class LiveClients {
     void stop() throws InterruptedException {
         running = false;
         for (var thread : threads) {
-            if (!thread.join(LAST_WORDS)) {
+            if (!thread.join(STOP_TIMEOUT)) {
                 thread.interrupt();
             }
         }
@@ -81,8 +81,8 @@ final class LiveClients {
         return numbers.incrementAndGet();
     }
 
-    void note(boolean fromInside, Happening happening) {
-        (fromInside ? inside : observations).note(happening);
+    void note(boolean fromInside, TraceEvent traceEvent) {
+        (fromInside ? inside : observations).note(traceEvent);
     }
 
     /** An instance has begun or ceased to accept writes. */
@@ -162,7 +162,7 @@ final class LiveClients {
     void rest(Duration duration) {
         if (duration.isPositive()) {
             try {
-                lab.time().rest(duration);
+                lab.time().sleep(duration);
             } catch (InterruptedException nobodyDoes) {
                 Thread.currentThread().interrupt();
             }

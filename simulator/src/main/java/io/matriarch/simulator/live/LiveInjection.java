@@ -5,10 +5,10 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.trial.Holds;
+import io.matriarch.simulator.trial.OverlappingFaults;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -23,19 +23,19 @@ final class LiveInjection {
 
     private final Lab lab;
     private final LiveClients clients;
-    private final Observations observations;
-    private final Operator operator;
-    private final Reappearances reappearances;
-    private final Holds holds = new Holds();
+    private final LiveTrace observations;
+    private final LiveOperator operator;
+    private final ProcessRestarts reappearances;
+    private final OverlappingFaults holds = new OverlappingFaults();
     private final Set<Ongoing> ongoing = new LinkedHashSet<>();
     private final List<Thread> starting = new ArrayList<>();
 
-    LiveInjection(Lab lab, LiveClients clients, Observations observations) {
+    LiveInjection(Lab lab, LiveClients clients, LiveTrace observations) {
         this.lab = lab;
         this.clients = clients;
         this.observations = observations;
-        this.reappearances = new Reappearances(lab, observations);
-        this.operator = new Operator(lab.api(), observations);
+        this.reappearances = new ProcessRestarts(lab, observations);
+        this.operator = new LiveOperator(lab.api(), observations);
     }
 
     /** A fault in progress. */
@@ -44,7 +44,7 @@ final class LiveInjection {
     void begin(PlannedFault planned) {
         var targets = planned.fault() instanceof Fault.OnNodes onNodes ? hostsOf(onNodes.target()) : List.<LabHost>of();
         var on = targets.stream().map(LabHost::toString).collect(Collectors.joining(", "));
-        observations.note(new Happening.FaultBegan(planned, on));
+        observations.note(new TraceEvent.FaultBegan(planned, on));
         ongoing.add(new Ongoing(planned, on, start(planned.fault(), targets)));
     }
 
@@ -72,15 +72,15 @@ final class LiveInjection {
     private void end(Ongoing fault) {
         ongoing.remove(fault);
         fault.end().run();
-        observations.note(new Happening.FaultEnded(fault.fault(), fault.on()));
+        observations.note(new TraceEvent.FaultEnded(fault.fault(), fault.on()));
     }
 
     private Runnable start(Fault fault, List<LabHost> targets) {
         return switch (fault) {
             case Fault.OnNodes onNodes ->
-                Holds.all(targets.stream().map(host -> onHost(onNodes, host)).toList());
+                OverlappingFaults.all(targets.stream().map(host -> onHost(onNodes, host)).toList());
             case Fault.NetworkLossy(var probability) ->
-                Holds.all(lab.hosts().stream()
+                OverlappingFaults.all(lab.hosts().stream()
                         .map(host -> toggle(
                                 "lossy %s %s".formatted(host, probability), lossy -> host.lose(probability, lossy)))
                         .toList());
@@ -123,7 +123,7 @@ final class LiveInjection {
             case Fault.FsyncStalled _ -> toggle("fsync " + host, host::freezeDisk);
             case Fault.ConnectionsExhausted _ -> exhaust(host);
             case Fault.ReplicationBroken _ -> keepFromWal(host);
-            case Fault.WalRemoved _ -> Holds.all(List.of(() -> removeWalKeptFor(host), keepFromWal(host)));
+            case Fault.WalRemoved _ -> OverlappingFaults.all(List.of(() -> removeWalKeptFor(host), keepFromWal(host)));
             case Fault.ReplayPaused _ ->
                 toggle(
                         "replay " + host,
@@ -131,7 +131,7 @@ final class LiveInjection {
             case Fault.HostCrashed _ -> crash(host);
             case Fault.AgentKilled _ -> once(() -> reappearances.killAgent(host));
             case Fault.AgentFrozen _ -> toggle("agent " + host, host::freezeAgent);
-            case Fault.DeadmanKilled _ -> once(() -> reappearances.killDeadman(host));
+            case Fault.DeadmanKilled _ -> once(() -> reappearances.killWatchdog(host));
             case Fault.MachineStalled _ -> toggle("stalled " + host, host::stall);
             case Fault.NodeCutOff _ -> cable(host);
             case Fault.NodeHalfCutOff(var _, var outgoing) ->
@@ -202,7 +202,7 @@ final class LiveInjection {
     private Runnable crash(LabHost host) {
         var cable = cable(host);
         var machine = holds.hold("host " + host, host::crash, host::boot);
-        return Holds.all(List.of(cable, machine));
+        return OverlappingFaults.all(List.of(cable, machine));
     }
 
     private Runnable cut(LabHost host, List<String> addresses) {
@@ -213,11 +213,11 @@ final class LiveInjection {
                         "cut %s %s %s".formatted(host, address, outgoing), cut -> host.drop(address, outgoing, cut)));
             }
         }
-        return Holds.all(ends);
+        return OverlappingFaults.all(ends);
     }
 
     private Runnable exhaust(LabHost host) {
-        var taken = new TakenConnections(lab, host);
+        var taken = new ConnectionExhaustion(lab, host);
         return holds.hold("connections " + host, taken::take, taken::close);
     }
 

@@ -2,19 +2,19 @@ package io.matriarch.simulator.live;
 
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Time.Moment;
+import io.matriarch.installation.RealTime.Moment;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.live.Observations.Seen;
+import io.matriarch.simulator.live.LiveTrace.TimedEvent;
 import io.matriarch.simulator.trial.Coverage;
 import io.matriarch.simulator.trial.TrialResult;
 import java.sql.SQLException;
@@ -44,25 +44,25 @@ public final class LiveTrial implements AutoCloseable {
     /** How long the cluster has to be healthy without a break. */
     private static final Duration STEADY = Duration.ofSeconds(1);
 
-    private static final Duration GLANCE = Duration.ofMillis(100);
+    private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration REPLAYED = Duration.ofSeconds(10);
 
     private final Lab lab;
-    private final Duration patience;
-    private final Journal journal;
-    private final KeyWatch key;
+    private final Duration timeout;
+    private final JournalReader journal;
+    private final LeaderKeyRecorder key;
     private final AtomicLong numbers = new AtomicLong();
 
     /**
      * The cluster has to be healthy.
      *
-     * @param patience how long its recovery may take
+     * @param timeout how long its recovery may take
      */
-    public LiveTrial(Lab lab, Duration patience) {
+    public LiveTrial(Lab lab, Duration timeout) {
         this.lab = lab;
-        this.patience = patience;
-        this.journal = new Journal(lab.api(), PERSISTENCE_ID + lab.cluster());
-        this.key = new KeyWatch(lab);
+        this.timeout = timeout;
+        this.journal = new JournalReader(lab.api(), PERSISTENCE_ID + lab.cluster());
+        this.key = new LeaderKeyRecorder(lab);
         LiveClients.prepare(lab, writable().orElseThrow(() -> new InstallationFailure("no instance accepts writes")));
     }
 
@@ -74,7 +74,7 @@ public final class LiveTrial implements AutoCloseable {
      * @throws InstallationFailure if the lab itself fails
      */
     public LiveResult run(FaultPlan plan, long seed, History.Listener... listeners) throws InterruptedException {
-        journal.news();
+        journal.readNew();
         return new Run(plan, seed, List.of(listeners)).run();
     }
 
@@ -97,10 +97,10 @@ public final class LiveTrial implements AutoCloseable {
         private final List<Violation> violations = new ArrayList<>();
         private final Coverage coverage = new Coverage();
         private final Checkers checkers = Checkers.fromOutside(Bounds.of(lab.settings()), violations::add);
-        private final KeptWrites kept = new KeptWrites(lab.settings().rpoBytes(), violations::add);
+        private final WriteDurabilityCheck kept = new WriteDurabilityCheck(lab.settings().rpoBytes(), violations::add);
         private final Moment began = lab.time().now();
-        private final Observations observations = new Observations(lab.time().ticker());
-        private final Observations inside = observations.beside();
+        private final LiveTrace observations = new LiveTrace(lab.time().ticker());
+        private final LiveTrace inside = observations.beside();
         private final LiveClients clients = new LiveClients(lab, numbers, observations, inside);
         private final LiveInjection injection = new LiveInjection(lab, clients, observations);
         private final long firstWrite = numbers.get() + 1;
@@ -112,7 +112,7 @@ public final class LiveTrial implements AutoCloseable {
             this.plan = plan;
             this.seed = seed;
             this.listeners = listeners;
-            checkers.recall(journal.all());
+            checkers.preload(journal.all());
         }
 
         LiveResult run() throws InterruptedException {
@@ -122,20 +122,20 @@ public final class LiveTrial implements AutoCloseable {
                 if (!lab.time().await(FIRST_WRITE, () -> clients.leader().isPresent())) {
                     throw new InstallationFailure("the clients cannot write, before any fault was injected");
                 }
-                observations.note(new Happening.Built());
-                carryOut();
-                comeRight();
+                observations.note(new TraceEvent.Built());
+                injectFaults();
+                awaitRecovery();
             } finally {
                 clients.stop();
             }
-            observations.note(new Happening.TrialEnded());
+            observations.note(new TraceEvent.TrialEnded());
             return judge();
         }
 
         /** The start or end of a fault. */
         private record Due(Duration at, Runnable what) {}
 
-        private void carryOut() throws InterruptedException {
+        private void injectFaults() throws InterruptedException {
             var start = observations.nowNanos();
             var due = plan.faults().stream()
                     .filter(fault -> Feasibility.obstacle(fault).isEmpty())
@@ -145,13 +145,13 @@ public final class LiveTrial implements AutoCloseable {
             for (var next : due) {
                 var wait = start + next.at().toNanos() - observations.nowNanos();
                 if (wait > 0) {
-                    lab.time().rest(Duration.ofNanos(wait));
+                    lab.time().sleep(Duration.ofNanos(wait));
                 }
                 next.what().run();
             }
             injection.heal();
             healedNanos = observations.nowNanos();
-            observations.note(new Happening.Healed());
+            observations.note(new TraceEvent.Healed());
         }
 
         private Stream<Due> ofFault(PlannedFault fault) {
@@ -160,13 +160,13 @@ public final class LiveTrial implements AutoCloseable {
                     new Due(fault.until(), () -> injection.end(fault)));
         }
 
-        private void comeRight() throws InterruptedException {
+        private void awaitRecovery() throws InterruptedException {
             injection.finish();
             wholeNanos = healedNanos;
-            while (observations.nowNanos() - healedNanos < patience.toNanos()) {
-                lab.time().rest(GLANCE);
+            while (observations.nowNanos() - healedNanos < timeout.toNanos()) {
+                lab.time().sleep(POLL);
                 var now = observations.nowNanos();
-                if (!lab.isWell()) {
+                if (!lab.isHealthy()) {
                     wholeNanos = observations.nowNanos();
                 } else if (now - healedNanos > SETTLING.toNanos() && now - wholeNanos > STEADY.toNanos()) {
                     isWhole = true;
@@ -177,13 +177,13 @@ public final class LiveTrial implements AutoCloseable {
 
         private LiveResult judge() throws InterruptedException {
             try {
-                journal.news()
+                journal.readNew()
                         .forEach(event -> observations.noteAt(
                                 began.until(event.event().at()).toNanos(), event));
             } catch (InstallationFailure silent) {
                 isWhole = false;
             }
-            var truth = LiveTruth.of(lab, journal.events());
+            var truth = LiveFinalState.of(lab, journal.events());
             var seen = observations.inOrder();
             for (var one : seen) {
                 checkers.on(one.atNanos(), one.happening());
@@ -193,7 +193,7 @@ public final class LiveTrial implements AutoCloseable {
             if (!isWhole && violations.isEmpty()) {
                 violated(
                         Invariant.CONVERGES_AFTER_HEALING,
-                        "not recovered %d s after the last fault ended".formatted(patience.toSeconds()));
+                        "not recovered %d s after the last fault ended".formatted(timeout.toSeconds()));
             }
             judgeInside(truth);
             judgeData(observations.inOrderWith(inside));
@@ -205,7 +205,7 @@ public final class LiveTrial implements AutoCloseable {
         }
 
         /** Checks the local clients' events for two writable servers, one of which remote clients cannot reach. */
-        private void judgeInside(LiveTruth truth) {
+        private void judgeInside(LiveFinalState truth) {
             if (violations.stream().anyMatch(Run::isOfTwoWriters)) {
                 return;
             }
@@ -214,7 +214,7 @@ public final class LiveTrial implements AutoCloseable {
                     violations.add(violation);
                 }
             });
-            all.recall(journal.all());
+            all.preload(journal.all());
             observations.inOrderWith(inside).forEach(one -> all.on(one.atNanos(), one.happening()));
             all.end(truth);
         }
@@ -223,7 +223,7 @@ public final class LiveTrial implements AutoCloseable {
             return violation.invariant() == Invariant.NO_WRITE_ON_AN_OLD_TIMELINE;
         }
 
-        private void judgeData(List<Seen> seen) throws InterruptedException {
+        private void judgeData(List<TimedEvent> seen) throws InterruptedException {
             var leader = writable();
             if (leader.isEmpty()) {
                 return;
@@ -261,7 +261,7 @@ public final class LiveTrial implements AutoCloseable {
             return leader.ask("select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int")
                     .map(Integer::valueOf)
                     .flatMap(timeline ->
-                            leader.historyOf(timeline).map(text -> TimelineHistory.parse(new Timeline(timeline), text)))
+                            leader.timelineHistory(timeline).map(text -> TimelineHistory.parse(new Timeline(timeline), text)))
                     .orElseGet(TimelineHistory::first);
         }
 
@@ -283,9 +283,9 @@ public final class LiveTrial implements AutoCloseable {
             violations.add(new Violation(invariant, observations.nowNanos(), what));
         }
 
-        private TrialResult result(List<Seen> seen) {
+        private TrialResult result(List<TimedEvent> seen) {
             var counts = new TreeMap<>(coverage.counts());
-            checkers.excused().forEach((reason, often) -> counts.put(TrialResult.EXCUSED + reason, often));
+            checkers.exempted().forEach((reason, often) -> counts.put(TrialResult.EXCUSED + reason, often));
             return new TrialResult(
                     seed,
                     plan,

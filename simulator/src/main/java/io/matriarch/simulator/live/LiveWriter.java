@@ -3,7 +3,7 @@ package io.matriarch.simulator.live;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.lab.LabHost;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -51,15 +51,15 @@ final class LiveWriter implements Runnable {
     public void run() {
         while (clients.isRunning()) {
             try (var connection = clients.connect(host, inside)) {
-                converse(connection);
+                writeWhileConnected(connection);
             } catch (SQLException notThereOrNoMore) {
-                cease(said(notThereOrNoMore));
+                cease(firstLineOf(notThereOrNoMore));
             }
             clients.rest(period);
         }
     }
 
-    private void converse(Connection connection) throws SQLException {
+    private void writeWhileConnected(Connection connection) throws SQLException {
         try (var asking = connection.prepareStatement("select pg_is_in_recovery()");
                 var writing = connection.prepareStatement(WRITE)) {
             while (clients.isRunning()) {
@@ -100,23 +100,23 @@ final class LiveWriter implements Runnable {
     /** A warning means that the wait for standbys was cancelled, so the commit may be only local. */
     private void onAnswer(long id, long sent, Timeline timeline, Lsn end, @Nullable SQLWarning warning) {
         if (warning != null) {
-            clients.note(inside, new Happening.WriteUnknown(id, String.valueOf(warning.getMessage()), sent));
+            clients.note(inside, new TraceEvent.WriteUnknown(id, String.valueOf(warning.getMessage()), sent));
             return;
         }
         if (!leads) {
             leads = true;
             clients.leads(inside, instance(), true);
-            clients.note(inside, new Happening.BecameWritable(instance(), timeline, timeline, Lsn.ZERO));
+            clients.note(inside, new TraceEvent.BecameWritable(instance(), timeline, timeline, Lsn.ZERO));
         }
-        clients.note(inside, new Happening.WriteAcknowledged(id, instance(), timeline, end, sent));
+        clients.note(inside, new TraceEvent.WriteAcknowledged(id, instance(), timeline, end, sent));
     }
 
     private void onFailure(long id, long sent, SQLException e) {
-        var why = said(e);
+        var why = firstLineOf(e);
         if (READ_ONLY.equals(e.getSQLState())) {
-            clients.note(inside, new Happening.WriteFailed(id, why, sent));
+            clients.note(inside, new TraceEvent.WriteFailed(id, why, sent));
         } else {
-            clients.note(inside, new Happening.WriteUnknown(id, why, sent));
+            clients.note(inside, new TraceEvent.WriteUnknown(id, why, sent));
         }
     }
 
@@ -124,7 +124,7 @@ final class LiveWriter implements Runnable {
         if (leads) {
             leads = false;
             clients.leads(inside, instance(), false);
-            clients.note(inside, new Happening.CeasedToBeWritable(instance(), why));
+            clients.note(inside, new TraceEvent.CeasedToBeWritable(instance(), why));
         }
     }
 
@@ -132,7 +132,7 @@ final class LiveWriter implements Runnable {
         return host.instance();
     }
 
-    private static String said(SQLException e) {
+    private static String firstLineOf(SQLException e) {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 }

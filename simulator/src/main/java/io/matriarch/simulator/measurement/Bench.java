@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 record Bench(Path directory, int rounds, Ticker ticker, Pause pause) {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(2);
+    private static final Duration POLL = Duration.ofMillis(2);
 
     /** Below the ports that the kernel gives to outgoing connections. */
     private static final int FIRST_PORT = 21_000;
@@ -40,7 +40,7 @@ record Bench(Path directory, int rounds, Ticker ticker, Pause pause) {
                 throw new MeasurementFailure(what + " did not happen within " + LIMIT.toSeconds() + " s");
             }
             try {
-                pause.pause(BETWEEN_LOOKS);
+                pause.pause(POLL);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw new MeasurementFailure("interrupted while waiting: " + what, interrupted);

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.measurement;
 
 import io.matriarch.agent.AgentFiles;
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.protocol.id.InstanceId;
@@ -29,18 +29,18 @@ final class DiskMeasurement {
 
     void run() {
         try {
-            keepPledges();
+            writeAgentState();
             writeEvents();
         } catch (IOException | SQLException failed) {
             throw new MeasurementFailure("writing to disk: " + failed.getMessage(), failed);
         }
     }
 
-    private void keepPledges() throws IOException {
+    private void writeAgentState() throws IOException {
         try (var files = AgentFiles.open(bench.directory().resolve("pledges"), InstanceId.parse("calibration-1"))) {
             for (var i = 0; i < EACH_ROUND * bench.rounds(); i++) {
                 samples.time("pledge", () -> {
-                    files.keep(Pledge.NONE);
+                    files.save(PersistedState.NONE);
                     return true;
                 });
             }

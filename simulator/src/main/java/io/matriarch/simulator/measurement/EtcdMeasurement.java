@@ -14,7 +14,7 @@ import java.util.List;
 final class EtcdMeasurement {
 
     private static final Duration TTL = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int RENEWALS = 20;
 
     /** The number of etcd calls in one acquisition. */
@@ -40,11 +40,11 @@ final class EtcdMeasurement {
                     samples.add("etcd", each);
                 }
                 for (var i = 0; i < RENEWALS; i++) {
-                    if (!(samples.time("etcd", () -> lease.renew(handle, PATIENCE)) instanceof Renewal.Renewed)) {
+                    if (!(samples.time("etcd", () -> lease.renew(handle, TIMEOUT)) instanceof Renewal.Renewed)) {
                         throw new MeasurementFailure("a lease that was just taken in etcd cannot be renewed");
                     }
                 }
-                if (!(samples.time("etcd", () -> lease.release(handle, PATIENCE)) instanceof Release.Released)) {
+                if (!(samples.time("etcd", () -> lease.release(handle, TIMEOUT)) instanceof Release.Released)) {
                     throw new MeasurementFailure("etcd does not end a lease");
                 }
             }
@@ -52,7 +52,7 @@ final class EtcdMeasurement {
     }
 
     private static LeaseHandle take(EtcdLeaderLease lease, long epoch) {
-        return switch (lease.acquire(new Epoch(epoch), TTL, PATIENCE)) {
+        return switch (lease.acquire(new Epoch(epoch), TTL, TIMEOUT)) {
             case Acquisition.Taken(var handle, var _, var _) -> handle;
             case Acquisition.OtherStandbys _ -> throw new MeasurementFailure("there are other standbys on record");
             case Acquisition.HeldBy(var holder) -> throw new MeasurementFailure("the key is held by " + holder);

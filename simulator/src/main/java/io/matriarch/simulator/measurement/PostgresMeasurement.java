@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 final class PostgresMeasurement {
 
     private static final int COMMITS = 200;
-    private static final int LOOKS = 30;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int HEALTH_CHECKS = 30;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Bench bench;
     private final Samples samples;
@@ -34,7 +34,7 @@ final class PostgresMeasurement {
             for (var round = 1; round <= bench.rounds(); round++) {
                 progress.accept("PostgreSQL, round %d of %d".formatted(round, bench.rounds()));
                 measureQuiet(leader, standby);
-                measureCopies(servers, leader);
+                measureClones(servers, leader);
                 measureRestart(servers, leader, standby);
                 measureFailover(servers, leader, standby);
                 var former = leader;
@@ -64,13 +64,13 @@ final class PostgresMeasurement {
         } catch (SQLException failed) {
             throw new MeasurementFailure("writing: " + failed.getMessage(), failed);
         }
-        for (var i = 0; i < LOOKS; i++) {
-            samples.time("look", leader::look);
-            samples.time("look", standby::look);
+        for (var i = 0; i < HEALTH_CHECKS; i++) {
+            samples.time("look", leader::observe);
+            samples.time("look", standby::observe);
         }
     }
 
-    private void measureCopies(PostgresServers servers, Server leader) {
+    private void measureClones(PostgresServers servers, Server leader) {
         clone(servers, servers.get(2), leader);
         PostgresServers.done("delete", servers.get(2).adapter().deleteData());
         servers.get(2).adapter().discardReplaced();
@@ -87,7 +87,7 @@ final class PostgresMeasurement {
 
     private void measureRestart(PostgresServers servers, Server leader, Server standby) {
         PostgresServers.done(
-                "shutdown", samples.time("fastShutdown", () -> leader.adapter().stop(PATIENCE)));
+                "shutdown", samples.time("fastShutdown", () -> leader.adapter().stop(TIMEOUT)));
         startLeader(servers, leader, "startClean");
         servers.awaitStreaming(standby);
         measureReconnect(standby);
@@ -126,12 +126,12 @@ final class PostgresMeasurement {
         PostgresServers.done("kill", samples.time("kill", () -> leader.adapter().kill()));
         samples.time("walEnd", () -> leader.adapter().endOfWal());
         PostgresServers.done(
-                "promotion", samples.time("promote", () -> standby.adapter().promote(PATIENCE)));
+                "promotion", samples.time("promote", () -> standby.adapter().promote(TIMEOUT)));
         PostgresServers.done("converge", standby.adapter().converge());
         PostgresServers.done("checkpoint", standby.adapter().checkpoint());
         startLeader(servers, leader, "crashRecovery");
         leader.execute("INSERT INTO written (filler) VALUES ('diverged')");
-        PostgresServers.done("shutdown", leader.adapter().stop(PATIENCE));
+        PostgresServers.done("shutdown", leader.adapter().stop(TIMEOUT));
 
         PostgresServers.done(
                 "rewind", samples.time("rewind", () -> leader.adapter().rewindTo(servers.upstream(standby))));

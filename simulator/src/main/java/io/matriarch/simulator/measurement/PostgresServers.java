@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 /** Servers of one cluster on loopback addresses, with production's own settings. */
 final class PostgresServers implements AutoCloseable {
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(1);
     private static final Secret PASSWORD = new Secret("measured");
 
     private final Bench bench;
@@ -41,16 +41,16 @@ final class PostgresServers implements AutoCloseable {
             return new Upstream(name, address, port);
         }
 
-        PostgresReport look() {
-            return adapter.observe(LOOK);
+        PostgresReport observe() {
+            return adapter.observe(HEALTH_CHECK_TIMEOUT);
         }
 
         boolean isRunning() {
-            return look().state() == ServerState.RUNNING;
+            return observe().state() == ServerState.RUNNING;
         }
 
         boolean isStreaming() {
-            return look().upstream().filter(PostgresReport.Upstream::streaming).isPresent();
+            return observe().upstream().filter(PostgresReport.Upstream::streaming).isPresent();
         }
 
         /** As the superuser, without waiting for standbys. */

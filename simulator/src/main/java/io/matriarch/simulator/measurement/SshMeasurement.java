@@ -43,7 +43,7 @@ final class SshMeasurement {
     }
 
     /** An event of a link and its time. */
-    private record Heard(LinkEvent event, long nanos) {}
+    private record TimedLinkEvent(LinkEvent event, long nanos) {}
 
     /** One completed connection; {@code starting} is when the agent's start began, if it needed one. */
     private record Attached(Welcome welcome, Optional<Long> starting, long nanos) {}
@@ -75,9 +75,9 @@ final class SshMeasurement {
     }
 
     private Attached attach(SshConnector connector) {
-        var heard = new LinkedBlockingQueue<Heard>();
+        var heard = new LinkedBlockingQueue<TimedLinkEvent>();
         var link = connector.open(
-                profile(), event -> heard.add(new Heard(event, bench.ticker().nanos())));
+                profile(), event -> heard.add(new TimedLinkEvent(event, bench.ticker().nanos())));
         try {
             return awaitAttached(heard);
         } catch (InterruptedException interrupted) {
@@ -88,7 +88,7 @@ final class SshMeasurement {
         }
     }
 
-    private static Attached awaitAttached(LinkedBlockingQueue<Heard> heard) throws InterruptedException {
+    private static Attached awaitAttached(LinkedBlockingQueue<TimedLinkEvent> heard) throws InterruptedException {
         var starting = Optional.<Long>empty();
         while (true) {
             var next = heard.poll(LIMIT_SECONDS, TimeUnit.SECONDS);

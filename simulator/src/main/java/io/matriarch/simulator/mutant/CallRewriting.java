@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Rewrites the calls to one method inside another. */
 abstract sealed class CallRewriting implements CodeTransform {
 
-    private final Spot callee;
+    private final MethodRef callee;
     private final AtomicInteger changes;
 
-    private CallRewriting(Spot callee, AtomicInteger changes) {
+    private CallRewriting(MethodRef callee, AtomicInteger changes) {
         this.callee = callee;
         this.changes = changes;
     }
@@ -103,9 +103,9 @@ abstract sealed class CallRewriting implements CodeTransform {
     static final class Replacing extends CallRewriting {
 
         private final Hook hook;
-        private final Frame frame;
+        private final MethodParameters frame;
 
-        Replacing(Mutation.ReplaceCall mutation, Hook hook, Frame frame, AtomicInteger changes) {
+        Replacing(Mutation.ReplaceCall mutation, Hook hook, MethodParameters frame, AtomicInteger changes) {
             super(mutation.callee(), changes);
             this.hook = hook;
             this.frame = frame;
@@ -127,9 +127,9 @@ abstract sealed class CallRewriting implements CodeTransform {
 
         private final Mutation.MapArgument mutation;
         private final Hook hook;
-        private final Frame frame;
+        private final MethodParameters frame;
 
-        Mapping(Mutation.MapArgument mutation, Hook hook, Frame frame, AtomicInteger changes) {
+        Mapping(Mutation.MapArgument mutation, Hook hook, MethodParameters frame, AtomicInteger changes) {
             super(mutation.callee(), changes);
             this.mutation = mutation;
             this.hook = hook;

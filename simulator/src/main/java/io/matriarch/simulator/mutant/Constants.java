@@ -9,7 +9,7 @@ final class Constants {
     static final Constant NONE = new Constant.Whole(0);
     static final Constant EMPTY = new Constant.NoOptional();
     static final Constant ZERO = new Constant.NoDuration();
-    static final Constant NO_ONE = new Constant.NoList();
+    static final Constant EMPTY_LIST = new Constant.NoList();
 
     private Constants() {}
 }

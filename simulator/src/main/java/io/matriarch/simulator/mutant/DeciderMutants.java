@@ -4,8 +4,8 @@ import static io.matriarch.simulator.mutant.Constants.EMPTY;
 import static io.matriarch.simulator.mutant.Constants.NONE;
 import static io.matriarch.simulator.mutant.Constants.NOTHING;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Exposure.inQuorumMode;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.mapResult;
 import static io.matriarch.simulator.mutant.Mutation.replaceCall;
@@ -55,7 +55,7 @@ final class DeciderMutants {
                 mutant(
                         "decides-on-a-restored-state",
                         "the agent of a replaced primary decides on the state in a restored etcd",
-                        Exposure.kept("replaced-quorum-primary-boots-into-a-restored-etcd"),
+                        FaultScenario.fromCorpus("replaced-quorum-primary-boots-into-a-restored-etcd"),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         alwaysReturn("cluster.AgentReactions#isOutdated", Constants.FALSE),
                         alwaysReturn("agent.AgentState#isReplaced", Constants.FALSE)),
@@ -72,16 +72,16 @@ final class DeciderMutants {
                 mutant(
                         "epoch-not-reserved",
                         "an orchestrator acts on a leader change before etcd has stored it",
-                        inQuorumMode(strike(1, 1, 40, new Fault.OrchestratorsCutFromEtcd())
+                        inQuorumMode(scripted(1, 1, 40, new Fault.OrchestratorsCutFromEtcd())
                                 .and(1.1, 1.5, 0, new Fault.PostmasterKilled(Target.LEADER))),
                         Invariant.REPLAY_IS_LIVE_STATE,
                         alwaysReturn("cluster.DeciderKey#isReserved", TRUE)),
                 mutant(
                         "old-order-repeated-after-a-stall",
                         "an orchestrator that has stood still repeats the primary's order from before the agents' decisions",
-                        Exposure.kept("thawed-orchestrator-repeats-an-old-order"),
+                        FaultScenario.fromCorpus("thawed-orchestrator-repeats-an-old-order"),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("cluster.OwnStall#takeStall", Constants.FALSE)),
+                        alwaysReturn("cluster.StallDetector#takeStall", Constants.FALSE)),
                 mutant(
                         "log-deleted-unimported",
                         "a returning orchestrator takes the decider key without importing the agents' decisions",
@@ -97,13 +97,13 @@ final class DeciderMutants {
                 mutant(
                         "old-primary-confirmed-after-a-successor",
                         "the old primary leads again although standbys have followed the candidate that was given up",
-                        Exposure.kept("unrecorded-successor-has-committed"),
+                        FaultScenario.fromCorpus("unrecorded-successor-has-committed"),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("failover.AbortedSuccessor#mayHaveCommitted", Constants.FALSE)),
                 mutant(
                         "import-reopens-a-failover",
                         "an agent's start of a failover takes effect although the journal has completed it",
-                        Exposure.kept("import-repeats-a-completed-failover"),
+                        FaultScenario.fromCorpus("import-repeats-a-completed-failover"),
                         Invariant.REPLAY_IS_LIVE_STATE,
                         alwaysReturn("protocol.internal.SettledDecisions#include", Constants.FALSE)),
                 mutant(
@@ -115,24 +115,24 @@ final class DeciderMutants {
                 mutant(
                         "decides-beside-an-agent",
                         "an orchestrator with an empty journal decides while an agent holds the decider key",
-                        new Exposure.Kept("empty-journal-meets-a-deciding-agent"),
+                        new FaultScenario.FromCorpus("empty-journal-meets-a-deciding-agent"),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         alwaysReturn("cluster.DeciderKey#isAhead", Constants.FALSE)),
                 mutant(
                         "own-change-not-aborted",
                         "a leader change that lost its transaction in etcd is never aborted in the journal",
-                        inQuorumMode(strike(1, 1, 44, new Fault.OrchestratorsCutFromEtcd())
+                        inQuorumMode(scripted(1, 1, 44, new Fault.OrchestratorsCutFromEtcd())
                                 .and(1, 1.1, 40, new Fault.HostCrashed(Target.LEADER))),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.DecisionImport#abandonOwnChange", NOTHING)));
+                        alwaysReturn("cluster.DecisionImport#abortOwnChange", NOTHING)));
     }
 
-    private static Exposure.Scripted primaryLost(Fault orchestrators) {
-        return strike(1, 1, 44, orchestrators).and(2, 4, 40, new Fault.HostCrashed(Target.LEADER));
+    private static FaultScenario.Scripted primaryLost(Fault orchestrators) {
+        return scripted(1, 1, 44, orchestrators).and(2, 4, 40, new Fault.HostCrashed(Target.LEADER));
     }
 
     private static Mutant mutant(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.PROTOCOL, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.PROTOCOL, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

@@ -8,7 +8,7 @@ final class DiscardMutants {
     private static final int MOST_SEEDS = 5;
     private static final String RULE = "agent.postgres.internal.discard.DiscardRule#";
     private static final Mutation FOLLOWS_ANY_UPSTREAM = Mutation.replaceCall(
-            RULE + "after", "protocol.internal.discard.GivenUp#and", "simulator.mutant.RepairHooks#everythingGivenUp");
+            RULE + "after", "protocol.internal.discard.DiscardableWal#and", "simulator.mutant.RepairHooks#everythingGivenUp");
     private static final Mutation FORGETS_OWN_WRITES = Mutation.alwaysReturn(RULE + "wroteItself", Constants.FALSE);
 
     private DiscardMutants() {}
@@ -42,7 +42,7 @@ final class DiscardMutants {
                         "remove-and-apply-after-a-failover",
                         // The stale primary acknowledges a write before any member is rewound.
                         Invariant.NO_WRITE_ON_AN_OLD_TIMELINE,
-                        Mutation.alwaysReturn("cluster.internal.journal.AdoptionProgress#react", Constants.EMPTY),
+                        Mutation.alwaysReturn("cluster.internal.journal.JournalRecovery#react", Constants.EMPTY),
                         Mutation.alwaysReturn(RULE + "covers", Constants.TRUE)),
                 mutant(
                         "old-journal-undoes-a-promotion",
@@ -68,6 +68,6 @@ final class DiscardMutants {
     }
 
     private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.REPAIR, wrong, List.of(mutations), Exposure.kept(plan), expected, MOST_SEEDS);
+        return new Mutant(name, MutantFamily.REPAIR, wrong, List.of(mutations), FaultScenario.fromCorpus(plan), expected, MOST_SEEDS);
     }
 }

@@ -3,10 +3,10 @@ package io.matriarch.simulator.mutant;
 import static io.matriarch.simulator.mutant.Constants.EMPTY;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.NONE;
-import static io.matriarch.simulator.mutant.Constants.NO_ONE;
+import static io.matriarch.simulator.mutant.Constants.EMPTY_LIST;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Exposure.drawn;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
@@ -34,28 +34,28 @@ final class ElectionMutants {
                 mutant(
                         "hanging-commits-unnoticed",
                         "a primary with stalled disk I/O counts as healthy as long as it answers queries",
-                        strike(1, 3, 44, new Fault.FsyncStalled(Target.LEADER)),
+                        scripted(1, 3, 44, new Fault.FsyncStalled(Target.LEADER)),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("agent.Singing#commitsHangFor", FALSE)),
+                        alwaysReturn("agent.Heartbeat#commitsHangFor", FALSE)),
                 mutant(
                         "preference-ignored",
                         "of two standbys with the same WAL, the one with the lower failover_priority is promoted",
-                        new Exposure.WithOneOffline(drawn("host-crashed")),
+                        new FaultScenario.WithOneOffline(drawn("host-crashed")),
                         Invariant.THE_BEST_IS_PROMOTED,
                         alwaysReturn("protocol.spec.InstanceSpec#priority", NONE)),
                 mutant(
                         "nofailover-promoted",
                         "a standby that is tagged nofailover is promoted",
-                        new Exposure.WithOneOffline(drawn("host-crashed")),
+                        new FaultScenario.WithOneOffline(drawn("host-crashed")),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        callYields(RANKING + "objection", "protocol.spec.InstanceSpec#mayLead", TRUE)),
+                        callYields(RANKING + "objection", "protocol.spec.InstanceSpec#mayBePromoted", TRUE)),
                 mutant(
                         "offline-promoted",
                         "a standby that is declared offline is promoted",
-                        new Exposure.WithOneOffline(strike(1, 2, 40, new Fault.HostCrashed(Target.CANDIDATE))
+                        new FaultScenario.WithOneOffline(scripted(1, 2, 40, new Fault.HostCrashed(Target.CANDIDATE))
                                 .and(6, 8, 40, new Fault.HostCrashed(Target.LEADER))),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("protocol.spec.DeclaredRole#mayLead", TRUE)),
+                        alwaysReturn("protocol.spec.DeclaredRole#mayBePromoted", TRUE)),
                 mutant(
                         "laggiest-promoted",
                         "the standby with the least WAL is promoted",
@@ -65,7 +65,7 @@ final class ElectionMutants {
                 mutant(
                         "timeline-ignored",
                         "a standby that was left behind on an old timeline is promoted",
-                        strike(1, 2, 60, new Fault.CutFromPeers(Target.STANDBY))
+                        scripted(1, 2, 60, new Fault.CutFromPeers(Target.STANDBY))
                                 .and(3, 4, 10, new Fault.HostCrashed(Target.LEADER))
                                 .and(18, 20, 40, new Fault.HostCrashed(Target.LEADER))
                                 .and(32, 34, 25, new Fault.HostCrashed(Target.LEADER)),
@@ -87,14 +87,14 @@ final class ElectionMutants {
                 mutant(
                         "lag-cap-ignored",
                         "a standby is promoted regardless of its replication lag",
-                        strike(0.5, 1, 90, new Fault.ReplicationBroken(Target.ALL))
+                        scripted(0.5, 1, 90, new Fault.ReplicationBroken(Target.ALL))
                                 .and(66, 70, 40, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("failover.CandidateRanking$Bar#mayLackBytes", new Constant.Whole(Long.MAX_VALUE))),
+                        alwaysReturn("failover.CandidateRanking$Requirements#mayLackBytes", new Constant.Whole(Long.MAX_VALUE))),
                 mutant(
                         "crashed-leader-not-compared",
                         "after a PostgreSQL crash, a standby is promoted that lacks some of the primary's WAL",
-                        strike(1, 3, 40, new Fault.ReplicationBroken(Target.ALL))
+                        scripted(1, 3, 40, new Fault.ReplicationBroken(Target.ALL))
                                 .and(10, 20, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(ASYNC + "whenStopped", ASYNC + "rank", 2, HOOKS + "anyLack")),
@@ -103,11 +103,11 @@ final class ElectionMutants {
                         "a crashed primary is restarted in place although a standby has all of its WAL",
                         drawn("postmaster-killed"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn(RANKING + "bestOfAll", EMPTY)),
+                        alwaysReturn(RANKING + "bestWithoutLastResorts", EMPTY)),
                 mutant(
                         "silence-is-death",
                         "a primary that the orchestrator cannot reach is replaced although it holds the leader key",
-                        strike(1, 5, 35, new Fault.CutFromOrchestrators(Target.LEADER))
+                        scripted(1, 5, 35, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(1, 5, 35, new Fault.CutFromPeers(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(ASYNC + "whenUnreachable", "failover.Observations#key", HOOKS + "unheld")),
@@ -116,11 +116,11 @@ final class ElectionMutants {
                         "standbys that still receive WAL are ignored as evidence that the primary is running",
                         aLeaderThatOutlivesItsLease(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("failover.Fencing#standbysStillServed", NO_ONE)),
+                        alwaysReturn("failover.Fencing#standbysStillServed", EMPTY_LIST)),
                 mutant(
                         "restart-taken-for-a-loss",
                         "a primary is replaced while an operator restarts it",
-                        strike(1, 10, 0, new Fault.Restart(Target.LEADER)),
+                        scripted(1, 10, 0, new Fault.Restart(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn("failover.LeaderCondition#isBeingRestarted", FALSE)),
                 mutant(
@@ -129,14 +129,14 @@ final class ElectionMutants {
                         anAgentThatStaysAway(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields(
-                                ASYNC + "whenLeaseIsOver", "failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
-                        alwaysReturn("failover.Fencing#standbysStillServed", NO_ONE)),
+                                ASYNC + "whenLeaseExpired", "failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
+                        alwaysReturn("failover.Fencing#standbysStillServed", EMPTY_LIST)),
                 mutant(
                         "fence-without-answer-is-done",
                         "fencing that timed out counts as successful",
                         theLeaseRunsOutWhileLoginsHang(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        replaceCall("cluster.Sightings#add", "node.NodeNews$FenceEnded#outcome", HOOKS + "hopeful")),
+                        replaceCall("cluster.NodeObservations#add", "node.NodeEvent$FenceEnded#outcome", HOOKS + "hopeful")),
                 mutant(
                         "fence-remembered",
                         "an instance that was fenced once and has rejoined is not fenced again",
@@ -164,7 +164,7 @@ final class ElectionMutants {
                         "the orchestrator misses that the candidate of an aborted failover has acquired the leader key",
                         oneThatWasGivenUpTakesTheKey(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("failover.Confirmation#heir", EMPTY)),
+                        alwaysReturn("failover.PrimaryConfirmation#laterKeyHolder", EMPTY)),
                 mutant(
                         "force-overrules-fencing",
                         "an operator can force a failover although the old primary may still accept writes",
@@ -174,7 +174,7 @@ final class ElectionMutants {
                 mutant(
                         "pause-ignored",
                         "a failover is decided although the cluster is paused",
-                        strike(1, 3, 40, new Fault.Pause()).and(4, 10, 30, new Fault.HostCrashed(Target.LEADER)),
+                        scripted(1, 3, 40, new Fault.Pause()).and(4, 10, 30, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn(POLICY + "whenPaused", EMPTY)),
                 mutant(
@@ -182,52 +182,52 @@ final class ElectionMutants {
                         "a candidate whose promotion failed is chosen again",
                         aCandidateCannotLead(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("protocol.cluster.Suspicion#triedInVain", NO_ONE)),
+                        alwaysReturn("protocol.cluster.Suspicion#triedInVain", EMPTY_LIST)),
                 mutant(
                         "switchover-loses-wal",
                         "the candidate of a switchover does not wait for all of the primary's WAL",
                         // The last acknowledged commits do not leave the primary before it stops.
-                        strike(3, 4, 30, new Fault.WalSenderHung(Target.ALL)).and(4.5, 5, 0, new Fault.Switchover()),
+                        scripted(3, 4, 30, new Fault.WalSenderHung(Target.ALL)).and(4.5, 5, 0, new Fault.Switchover()),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("agent.Leading#lacksWal", FALSE)));
     }
 
     /** The leader key expires ten seconds later; the lagging standby is within {@code pg_rpo}. */
-    private static Exposure aLaggardAndTheLeaderDies() {
-        return strike(1, 2, 20, new Fault.ReplicationBroken(Target.STANDBY))
+    private static FaultScenario aLaggardAndTheLeaderDies() {
+        return scripted(1, 2, 20, new Fault.ReplicationBroken(Target.STANDBY))
                 .and(3, 6, 30, new Fault.HostCrashed(Target.LEADER));
     }
 
     /** By its slow clock the write deadline has not passed, and it reaches neither etcd nor an orchestrator. */
-    private static Exposure.Scripted aLeaderThatOutlivesItsLease() {
-        return strike(0.5, 0.9, 44, new Fault.ClockRate(Target.LEADER, 0.5))
+    private static FaultScenario.Scripted aLeaderThatOutlivesItsLease() {
+        return scripted(0.5, 0.9, 44, new Fault.ClockRate(Target.LEADER, 0.5))
                 .and(1, 3, 40, new Fault.CutFromEtcd(Target.LEADER))
                 .and(1, 3, 40, new Fault.CutFromOrchestrators(Target.LEADER));
     }
 
     /** The primary's agent dies just before its lease expires, and before it has stopped the server. */
-    private static Exposure theLeaseRunsOutWhileLoginsHang() {
-        return strike(1, 1, 42, new Fault.CutFromEtcd(Target.LEADER))
+    private static FaultScenario theLeaseRunsOutWhileLoginsHang() {
+        return scripted(1, 1, 42, new Fault.CutFromEtcd(Target.LEADER))
                 .and(6.5, 8.2, 0, new Fault.AgentKilled(Target.LEADER))
-                .whileOneIsNotHeard()
+                .withoutFailsafe()
                 .and(0.5, 0.9, 40, new Fault.LoginsBroken(Target.LEADER, true));
     }
 
     /** The host answers, so the frozen primary is fenced over SSH after the wait for its agent. */
-    private static Exposure anAgentThatStaysAway() {
-        return strike(1, 3, 40, new Fault.AgentBroken(Target.LEADER));
+    private static FaultScenario anAgentThatStaysAway() {
+        return scripted(1, 3, 40, new Fault.AgentBroken(Target.LEADER));
     }
 
     /** The switchover makes it primary again, because the first of equally advanced standbys is chosen. */
-    private static Exposure aLeaderIsFencedComesBackAndFreezesAgain() {
-        return strike(1, 1, 24, new Fault.AgentBroken(Target.LEADER))
+    private static FaultScenario aLeaderIsFencedComesBackAndFreezesAgain() {
+        return scripted(1, 1, 24, new Fault.AgentBroken(Target.LEADER))
                 .and(36, 38, 0, new Fault.Switchover())
                 .and(45, 45, 34, new Fault.AgentBroken(Target.LEADER));
     }
 
     /** The candidate has reported after the primary's loss, and dies before anything is decided. */
-    private static Exposure theCandidateDiesInAPause() {
-        return strike(1, 2, 38, new Fault.Pause())
+    private static FaultScenario theCandidateDiesInAPause() {
+        return scripted(1, 2, 38, new Fault.Pause())
                 .and(3, 5, 60, new Fault.HostCrashed(Target.LEADER))
                 .and(20, 25, 40, new Fault.HostCrashed(Target.CANDIDATE));
     }
@@ -235,21 +235,21 @@ final class ElectionMutants {
     /**
      * Two candidates wait for the key while etcd is down, and the first cannot be told that its failover was aborted.
      */
-    private static Exposure oneThatWasGivenUpTakesTheKey() {
-        return strike(1, 1, 60, new Fault.CutFromEtcd(Target.LEADER))
+    private static FaultScenario oneThatWasGivenUpTakesTheKey() {
+        return scripted(1, 1, 60, new Fault.CutFromEtcd(Target.LEADER))
                 .and(3, 3, 0, new Fault.PostmasterKilled(Target.LEADER))
                 .and(4, 4, 22, new Fault.EtcdQuorumLost())
                 .and(5, 5, 50, new Fault.CutFromOrchestrators(Target.CANDIDATE));
     }
 
     /** The candidate has all WAL, and cannot reach etcd to acquire the leader key. */
-    static Exposure aCandidateCannotLead() {
-        return strike(0.5, 1, 44, new Fault.CutFromEtcd(Target.CANDIDATE))
+    static FaultScenario aCandidateCannotLead() {
+        return scripted(0.5, 1, 44, new Fault.CutFromEtcd(Target.CANDIDATE))
                 .and(2, 4, 0, new Fault.PostmasterKilled(Target.LEADER));
     }
 
     private static Mutant mutant(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.ELECTION, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.ELECTION, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

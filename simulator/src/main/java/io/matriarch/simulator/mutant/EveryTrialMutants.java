@@ -22,10 +22,10 @@ final class EveryTrialMutants {
     }
 
     private static Stream<Mutant> in(String plan, String suffix) {
-        var exposure = Exposure.kept(plan);
+        var exposure = FaultScenario.fromCorpus(plan);
         var unbounded = new Mutant(
                 "commits-never-held" + suffix,
-                Family.FENCING_AND_LEASE,
+                MutantFamily.FENCING_AND_LEASE,
                 "a primary that is cut off acknowledges more than pg_rpo",
                 List.of(Mutation.alwaysReturn("agent.RpoGuard#isOverdue", Constants.FALSE)),
                 exposure,

@@ -3,8 +3,8 @@ package io.matriarch.simulator.mutant;
 import static io.matriarch.simulator.mutant.Constants.EMPTY;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Exposure.kept;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
@@ -26,19 +26,19 @@ final class FailsafeMutants {
                 mutant(
                         "one-has-not-consented",
                         "a primary continues without etcd although one member has not acknowledged its failsafe request",
-                        strike(1, 3, 40, new Fault.CutFromOrchestrators(Target.STANDBY))
+                        scripted(1, 3, 40, new Fault.CutFromOrchestrators(Target.STANDBY))
                                 .and(4, 8, 35, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("cluster.Appeals#isUnanimous", TRUE),
-                        alwaysReturn("agent.Failsafe#isEverybody", TRUE)),
+                        alwaysReturn("cluster.FailsafeRelay#isUnanimous", TRUE),
+                        alwaysReturn("agent.Failsafe#includesAllMembers", TRUE)),
                 mutant(
                         "promise-counts-from-its-answer",
                         "the failsafe write deadline is counted from the acknowledgement instead of the request",
-                        strike(1, 3, 40, new Fault.CutFromEtcd(Target.LEADER)),
+                        scripted(1, 3, 40, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
                                 "agent.Failsafe#confirmed",
-                                "agent.Singing#failsafeConfirmed",
+                                "agent.Heartbeat#failsafeConfirmed",
                                 2,
                                 "simulator.mutant.LeaseHooks#aLeaseFromThen")),
                 mutant(
@@ -46,46 +46,46 @@ final class FailsafeMutants {
                         "a member acquires the leader key while its failsafe acknowledgement is still valid",
                         anHeirWhileThePromiseHolds(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        alwaysReturn("agent.Failsafe#abstains", FALSE)),
+                        alwaysReturn("agent.Failsafe#forbidsLeaderKey", FALSE)),
                 mutant(
                         "promise-forgotten",
                         "a restarted agent forgets its failsafe acknowledgement",
                         anHeirWhileThePromiseHolds().and(13.5, 13.9, 0, new Fault.AgentKilled(Target.ALL)),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        callYields("agent.Accord#found", "agent.Pledge#abstains", EMPTY)),
+                        callYields("agent.FailsafeState#atStart", "agent.PersistedState#abstains", EMPTY)),
                 mutant(
                         "promised-before-it-is-written",
                         "a member sends a failsafe acknowledgement before persisting it",
-                        kept("etcd-away"),
+                        fromCorpus("etcd-away"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         alwaysReturn("agent.Failsafe#isSaved", TRUE)),
                 mutant(
                         "chosen-without-etcd",
                         "a standby is chosen while etcd is unreachable, instead of restarting the primary in place",
-                        strike(1, 3, 50, new Fault.EtcdQuorumLost())
+                        scripted(1, 3, 50, new Fault.EtcdQuorumLost())
                                 .and(14, 20, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("failover.WithoutEtcd#isEverybody", FALSE)),
+                        alwaysReturn("failover.FailsafeMode#isEtcdDownForAll", FALSE)),
                 mutant(
                         "key-given-back-for-ever",
                         "an agent keeps trying to release the leader key after its lease has expired, and acknowledges no failsafe request",
-                        kept("former-leader-promises"),
+                        fromCorpus("former-leader-promises"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("agent.LeaseKeeping#released", "agent.Holding#untilNanos", NEVER)));
+                        callYields("agent.LeaseRules#released", "agent.LeaseState#untilNanos", NEVER)));
     }
 
     /**
      * The primary depends on failsafe acknowledgements when it is cut off, and an operator forces a failover before
      * they expire.
      */
-    private static Exposure.Scripted anHeirWhileThePromiseHolds() {
-        return strike(1, 1.5, 40, new Fault.CutFromEtcd(Target.LEADER))
+    private static FaultScenario.Scripted anHeirWhileThePromiseHolds() {
+        return scripted(1, 1.5, 40, new Fault.CutFromEtcd(Target.LEADER))
                 .and(13, 13.1, 25, new Fault.NodeCutOff(Target.LEADER))
                 .and(19.3, 19.6, 0, new Fault.ForcedFailover());
     }
 
     private static Mutant mutant(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

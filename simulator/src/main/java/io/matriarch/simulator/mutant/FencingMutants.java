@@ -3,9 +3,9 @@ package io.matriarch.simulator.mutant;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
 import static io.matriarch.simulator.mutant.Constants.ZERO;
-import static io.matriarch.simulator.mutant.Exposure.drawn;
-import static io.matriarch.simulator.mutant.Exposure.kept;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
@@ -33,95 +33,95 @@ final class FencingMutants {
                 mutant(
                         "no-fence",
                         "PostgreSQL is not frozen when its write deadline passes",
-                        strike(1, 10, 30, new Fault.CutFromEtcd(Target.LEADER)).whileOneIsNotHeard(),
+                        scripted(1, 10, 30, new Fault.CutFromEtcd(Target.LEADER)).withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("agent.Holding#deadlineNanos", new Constant.Whole(NEVER_NANOS))),
+                        alwaysReturn("agent.LeaseState#deadlineNanos", new Constant.Whole(NEVER_NANOS))),
                 mutant(
                         "promoted-by-hand-unnoticed",
                         "a manually promoted standby accepts writes without a lease",
-                        kept("promoted-by-hand"),
+                        fromCorpus("promoted-by-hand"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.ServerNews#observedUp", "protocol.agent.PostgresReport#isWritable", FALSE)),
+                        callYields("agent.ServerViewUpdater#observedUp", "protocol.agent.PostgresReport#isWritable", FALSE)),
                 mutant(
                         "no-deadman",
                         "the watchdog process does not stop PostgreSQL when the agent is frozen",
                         aFrozenAgentOutOfReach(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("agent.deadman.Vigil#isOver", FALSE)),
+                        alwaysReturn("agent.deadman.WatchdogDeadline#hasPassed", FALSE)),
                 mutant(
                         "writes-before-the-deadman",
                         "a server accepts writes before the watchdog process has its write deadline",
                         drawn("host-crashed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("agent.Turn#isGuarded", TRUE),
-                        callYields("agent.Turn#serve", "java.util.Optional#isEmpty", FALSE)),
+                        alwaysReturn("agent.StepContext#isGuarded", TRUE),
+                        callYields("agent.StepContext#begin", "java.util.Optional#isEmpty", FALSE)),
                 mutant(
                         "deadline-from-the-wrong-clock",
                         "the watchdog process is given a wall-clock deadline, which its own clock never reaches",
                         aFrozenAgentOutOfReach(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.Turn#end", "agent.Action$MoveDeadline#<init>", 0, HOOKS + "byTheWallClock"),
+                        mapArgument("agent.StepContext#end", "agent.Action$MoveDeadline#<init>", 0, HOOKS + "byTheWallClock"),
                         mapArgument(
-                                "agent.AgentDecider#absorb", "agent.Turn#acknowledged", 0, HOOKS + "fromTheWallClock")),
+                                "agent.AgentDecider#absorb", "agent.StepContext#acknowledged", 0, HOOKS + "fromTheWallClock")),
                 mutant(
                         "deadman-hears-good-news-only",
                         "the watchdog process is told when the write deadline is extended, but not when it is shortened",
                         drawn("machine-stalled"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        replaceCall("agent.Turn#end", "java.util.Optional#equals", HOOKS + "isNoLater"),
-                        skipCall("agent.Turn#deadlinePassed", "agent.Turn#restartDeadline")),
+                        replaceCall("agent.StepContext#end", "java.util.Optional#equals", HOOKS + "isNoLater"),
+                        skipCall("agent.StepContext#deadlinePassed", "agent.StepContext#restartDeadline")),
                 mutant(
                         "killed-for-a-switchover",
                         "a healthy primary is killed as soon as a switchover starts",
                         drawn("switchover"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        callYields("agent.LeaseKeeping#isSucceededWhileStarting", "agent.Duty#isAt", TRUE)),
+                        callYields("agent.LeaseRules#isSucceededWhileStarting", "agent.RunningWork#isRunning", TRUE)),
                 mutant(
                         "starts-though-another-shall-lead",
                         "a starting primary is not killed when another instance is to be promoted",
-                        kept("restarted-and-replaced"),
+                        fromCorpus("restarted-and-replaced"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("agent.LeaseKeeping#isSucceededWhileStarting", FALSE)),
+                        alwaysReturn("agent.LeaseRules#isSucceededWhileStarting", FALSE)),
                 mutant(
                         "grace-longer-than-what-was-left",
                         "a restarted agent grants a primary the full grace period, regardless of the remaining lease time",
-                        strike(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
+                        scripted(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
                                 .and(7, 9, 0, new Fault.AgentKilled(Target.LEADER))
-                                .whileOneIsNotHeard(),
+                                .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         replaceCall(
-                                "agent.Holding#grace", "agent.deadman.Vigil$Guard#untilNanos", HOOKS + "muchLater")),
+                                "agent.LeaseState#grace", "agent.deadman.WatchdogDeadline$Armed#untilNanos", HOOKS + "muchLater")),
                 mutant(
                         "whole-grace-without-a-deadman",
                         "a restarted agent that cannot learn the remaining lease time grants a primary the full grace period",
-                        kept("agent-and-deadman-killed"),
+                        fromCorpus("agent-and-deadman-killed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.Holding#grace", "java.util.Optional#isPresent", FALSE),
-                        callYields("agent.WriteDeadline#found", "java.util.Optional#isEmpty", FALSE)),
+                        callYields("agent.LeaseState#grace", "java.util.Optional#isPresent", FALSE),
+                        callYields("agent.WriteDeadline#atStart", "java.util.Optional#isEmpty", FALSE)),
                 mutant(
                         "lease-not-remembered",
                         "a restarted agent forgets its lease and never releases the leader key",
-                        kept("agent-killed-as-it-gives-way"),
+                        fromCorpus("agent-killed-as-it-gives-way"),
                         Invariant.NO_OPERATION_STUCK,
-                        skipCall("agent.PersistentState#copyLease", "agent.Pledge#withLease")),
+                        skipCall("agent.PersistedStateUpdater#copyLease", "agent.PersistedState#withLease")),
                 mutant(
                         "margin-zero",
                         "the write deadline has no margin, so a primary with a slightly slow clock outlives its lease",
-                        strike(0.5, 1, 44, new Fault.ClockRate(Target.LEADER, 0.88))
+                        scripted(0.5, 1, 44, new Fault.ClockRate(Target.LEADER, 0.88))
                                 .and(2, 15, 29, new Fault.CutFromEtcd(Target.LEADER))
-                                .whileOneIsNotHeard(),
+                                .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.LeaseKeeping#authorityOf", "protocol.agent.LeaseTimings#margin", ZERO)),
+                        callYields("agent.LeaseRules#deadlineAfter", "protocol.agent.LeaseTimings#margin", ZERO)),
                 mutant(
                         "clock-from-the-answer",
                         "the write deadline is counted from the keepalive response instead of the request",
                         anAnswerThatWaitedForAFrozenAgent(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
-                                "agent.LeaseKeeping#answered", "agent.LeaseKeeping#renewed", 2, HOOKS + "whenAnswered"),
+                                "agent.LeaseRules#answered", "agent.LeaseRules#renewed", 2, HOOKS + "whenAnswered"),
                         mapArgument(
-                                "agent.LeaseKeeping#answered",
-                                "agent.LeaseKeeping#acquired",
+                                "agent.LeaseRules#answered",
+                                "agent.LeaseRules#acquired",
                                 2,
                                 HOOKS + "whenAnswered")),
                 mutant(
@@ -129,36 +129,36 @@ final class FencingMutants {
                         "the leader key is still renewed after the primary was demoted",
                         drawn("switchover"),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("agent.LeaseKeeping#isToBeReleased", FALSE)),
+                        alwaysReturn("agent.LeaseRules#isToBeReleased", FALSE)),
                 mutant(
                         "key-released-before-stop",
                         "the leader key is released while PostgreSQL still accepts writes",
                         drawn("switchover"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.LeaseKeeping#isToBeReleased", "agent.ServerView#mayWrite", FALSE)),
+                        callYields("agent.LeaseRules#isToBeReleased", "agent.ServerView#mayWrite", FALSE)),
                 mutant(
                         "resume-unchecked",
                         "a restarted agent assumes that its previous lease is valid without asking etcd",
-                        strike(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
+                        scripted(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
                                 .and(7, 12, 0, new Fault.AgentKilled(Target.LEADER))
-                                .whileOneIsNotHeard(),
+                                .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.Holding#found", "agent.Holding#<init>", 2, HOOKS + "confirmed"),
-                        mapArgument("agent.Holding#found", "agent.Holding#<init>", 3, HOOKS + "aLeaseFromNow")),
+                        mapArgument("agent.LeaseState#atStart", "agent.LeaseState#<init>", 2, HOOKS + "confirmed"),
+                        mapArgument("agent.LeaseState#atStart", "agent.LeaseState#<init>", 3, HOOKS + "aLeaseFromNow")),
                 mutant(
                         "grace-without-end",
                         "an agent leaves a running primary writable indefinitely while etcd is unreachable",
-                        strike(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
+                        scripted(1, 3, 35, new Fault.CutFromEtcd(Target.LEADER))
                                 .and(4, 10, 0, new Fault.AgentKilled(Target.LEADER))
-                                .whileOneIsNotHeard(),
+                                .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.Holding#found", "agent.Holding#<init>", 4, HOOKS + "forGood")),
+                        mapArgument("agent.LeaseState#atStart", "agent.LeaseState#<init>", 4, HOOKS + "forGood")),
                 mutant(
                         "stale-epoch-accepted",
                         "an agent executes commands of a stale epoch",
                         anOldOrderAfterTheNew(),
                         Invariant.NO_STALE_COMMAND_TAKES_EFFECT,
-                        callYields("agent.Orders#assign", "protocol.id.Epoch#isBefore", FALSE)),
+                        callYields("agent.MessageHandler#assign", "protocol.id.Epoch#isBefore", FALSE)),
                 mutant(
                         "epoch-not-compared-in-etcd",
                         "the leader key can be acquired for an epoch below the one that etcd records",
@@ -171,58 +171,58 @@ final class FencingMutants {
                 mutant(
                         "key-taken-from-its-holder",
                         "the leader key is acquired although another instance holds it",
-                        strike(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER))
+                        scripted(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(1, 10, 0, new Fault.ForcedFailover()),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         callYields("lease.LeadershipRule#holderAmong", "java.lang.String#equals", TRUE)),
                 mutant(
                         "deleted-key-is-lost",
                         "a primary stops when its leader key is deleted, although its lease is valid and no other instance was promoted",
-                        kept("leader-key-deleted"),
+                        fromCorpus("leader-key-deleted"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn("lease.LeadershipRule#isDeleted", FALSE)),
                 mutant(
                         "fenced-and-forgotten",
                         "the orchestrator never reconnects to a host that it fenced over SSH",
-                        kept("agent-cannot-be-started"),
+                        fromCorpus("agent-cannot-be-started"),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        skipCall("node.NodeSupervisor#onFenceSaid", "node.NodeSupervisor#open")),
+                        skipCall("node.NodeSupervisor#onFenceCompleted", "node.NodeSupervisor#open")),
                 mutant(
                         "promoted-without-key",
                         "a standby is promoted without the leader key",
                         drawn("single-fault"),
                         Invariant.KEY_BEFORE_PROMOTION,
-                        callYields("agent.Leading#asStandby", "agent.LeaseKeeping#isHeldFor", TRUE),
-                        callYields("agent.Turn#serve", "agent.Turn#hasAuthorityFor", TRUE)),
+                        callYields("agent.Leading#asStandby", "agent.LeaseRules#isHeldFor", TRUE),
+                        callYields("agent.StepContext#begin", "agent.StepContext#mayWriteIn", TRUE)),
                 mutant(
                         "silence-of-etcd-is-a-yes",
                         "a keepalive that timed out counts as successful",
                         drawn("cut-from-etcd"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         replaceCall(
-                                "agent.LeaseKeeping#answered",
+                                "agent.LeaseRules#answered",
                                 "agent.LeaseAnswer$Renewed#renewal",
                                 HOOKS + "silenceIsConsent")),
                 mutant(
                         "silence-of-etcd-is-a-no",
                         "a single keepalive that timed out ends the lease",
-                        strike(1, 5, 30, new Fault.CutFromEtcd(Target.LEADER)),
+                        scripted(1, 5, 30, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(
-                                "agent.LeaseKeeping#answered",
+                                "agent.LeaseRules#answered",
                                 "agent.LeaseAnswer$Renewed#renewal",
                                 HOOKS + "silenceIsRefusal")));
     }
 
     /** No orchestrator can reach the host to replace the agent. */
-    private static Exposure aFrozenAgentOutOfReach() {
-        return strike(1, 3, 42, new Fault.CutFromOrchestrators(Target.LEADER))
+    private static FaultScenario aFrozenAgentOutOfReach() {
+        return scripted(1, 3, 42, new Fault.CutFromOrchestrators(Target.LEADER))
                 .and(4, 10, 34, new Fault.AgentFrozen(Target.LEADER));
     }
 
     /** The answer of a keepalive arrives at an agent that is frozen, and is read long after. */
-    private static Exposure anAnswerThatWaitedForAFrozenAgent() {
-        return strike(0.5, 1, 44, new Fault.NetworkSlow(300))
+    private static FaultScenario anAnswerThatWaitedForAFrozenAgent() {
+        return scripted(0.5, 1, 44, new Fault.NetworkSlow(300))
                 .and(2, 3, 42, new Fault.CutFromOrchestrators(Target.LEADER))
                 .and(5, 9, 6, new Fault.AgentFrozen(Target.LEADER))
                 .and(9.2, 10.8, 34, new Fault.CutFromEtcd(Target.LEADER));
@@ -232,8 +232,8 @@ final class FencingMutants {
      * The assignment for the first change, from an orchestrator that has since died, is delayed by the partition and
      * arrives after that for the second.
      */
-    private static Exposure anOldOrderAfterTheNew() {
-        return strike(1, 1, 20, new Fault.NodeCutOff(Target.LEADER))
+    private static FaultScenario anOldOrderAfterTheNew() {
+        return scripted(1, 1, 20, new Fault.NodeCutOff(Target.LEADER))
                 .and(1.5, 2.5, 0, new Fault.ForcedFailover())
                 .and(4, 5, 1, new Fault.OrchestratorCrashed())
                 .and(13, 16, 0, new Fault.Switchover());
@@ -243,14 +243,14 @@ final class FencingMutants {
      * The old primary still has its first assignment and reaches etcd again, just as the primary of the second epoch
      * dies.
      */
-    private static Exposure anOldLeaderThatNobodyCanTell() {
-        return strike(0.5, 1, 44, new Fault.CutFromOrchestrators(Target.LEADER))
+    private static FaultScenario anOldLeaderThatNobodyCanTell() {
+        return scripted(0.5, 1, 44, new Fault.CutFromOrchestrators(Target.LEADER))
                 .and(1.1, 1.5, 24, new Fault.CutFromEtcd(Target.LEADER))
                 .and(27, 30, 20, new Fault.HostCrashed(Target.LEADER));
     }
 
     private static Mutant mutant(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

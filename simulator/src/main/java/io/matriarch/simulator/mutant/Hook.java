@@ -9,9 +9,9 @@ import java.lang.reflect.AccessFlag;
 import java.util.List;
 
 /** A static method of the simulator that rewritten code calls. */
-record Hook(Spot spot, MethodTypeDesc type) {
+record Hook(MethodRef spot, MethodTypeDesc type) {
 
-    static Hook find(ClassBytes classes, Spot spot) {
+    static Hook find(ClassBytes classes, MethodRef spot) {
         var bytes = classes.of(spot.type()).orElseThrow(() -> new MutationMissed("there is no class of hook " + spot));
         return ClassFile.of().parse(bytes).methods().stream()
                 .filter(method -> method.methodName().equalsString(spot.method()))
@@ -26,12 +26,12 @@ record Hook(Spot spot, MethodTypeDesc type) {
      * Emits the call. {@code given} is already on the stack, further arguments come from the frame, and the result is
      * left as a {@code wanted}.
      */
-    void call(CodeBuilder code, List<ClassDesc> given, ClassDesc wanted, Frame frame) {
+    void call(CodeBuilder code, List<ClassDesc> given, ClassDesc wanted, MethodParameters frame) {
         if (type.parameterCount() < given.size()) {
             throw new MutationMissed("hook %s takes too little for %s".formatted(spot, given));
         }
         for (var i = 0; i < given.size(); i++) {
-            demandTakes(type.parameterType(i), given.get(i));
+            requireAssignable(type.parameterType(i), given.get(i));
         }
         frame.push(code, type.parameterList().subList(given.size(), type.parameterCount()));
         code.invokestatic(spot.owner(), spot.method(), type);
@@ -44,7 +44,7 @@ record Hook(Spot spot, MethodTypeDesc type) {
     }
 
     /** A hook takes an inaccessible class as {@code Object}. */
-    static void demandTakes(ClassDesc parameter, ClassDesc argument) {
+    static void requireAssignable(ClassDesc parameter, ClassDesc argument) {
         var anything = parameter.equals(ConstantDescs.CD_Object) && !argument.isPrimitive();
         if (!anything && !parameter.equals(argument)) {
             throw new MutationMissed(

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.mutant;
 
 import io.matriarch.agent.LeaseAnswer;
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Handover;
@@ -21,7 +21,7 @@ public final class LeaseHooks {
 
     /** When the answer came, instead of when the call was sent. */
     public static long whenAnswered(long sentNanos, Object turn) {
-        return Inside.number(turn, "now");
+        return PrivateAccess.longField(turn, "now");
     }
 
     /** Treats a timeout as a renewal. */
@@ -48,7 +48,7 @@ public final class LeaseHooks {
 
     /** The same from the time of the current step, whatever the argument is. */
     public static long aLeaseFromThen(long untilNanos, Object turn) {
-        return aLeaseFromNow(Inside.number(turn, "now"));
+        return aLeaseFromNow(PrivateAccess.longField(turn, "now"));
     }
 
     /** Converts to nanoseconds since 1970, which a monotonic clock never reaches. */
@@ -76,7 +76,7 @@ public final class LeaseHooks {
     }
 
     /** Extends the deadline that the previous agent has left. */
-    public static long muchLater(Vigil.Guard left) {
+    public static long muchLater(WatchdogDeadline.Armed left) {
         return left.untilNanos() + FOR_GOOD_NANOS;
     }
 
@@ -91,8 +91,8 @@ public final class LeaseHooks {
     }
 
     /** Assumes that the watchdog has no deadline, whatever it reports. */
-    public static Vigil resting(Vigil found) {
-        return new Vigil.Rest();
+    public static WatchdogDeadline resting(WatchdogDeadline found) {
+        return new WatchdogDeadline.Disarmed();
     }
 
     /** A release is not taken for a handover. */

@@ -15,10 +15,10 @@ import java.util.List;
  */
 record Mutant(
         String name,
-        Family family,
+        MutantFamily family,
         String wrong,
         List<Mutation> mutations,
-        Exposure exposure,
+        FaultScenario exposure,
         Invariant expected,
         int mostSeeds) {
 

@@ -92,7 +92,7 @@ public final class Mutants {
         try (var mutated = factory.with(loader, mutant)) {
             thread.setContextClassLoader(parent);
             try (var baseline = factory.with(parent, mutant)) {
-                return new Hunt(mutant, mutated, baseline).run();
+                return new MutantRun(mutant, mutated, baseline).run();
             }
         } catch (RuntimeException | LinkageError | AssertionError broken) {
             return new MutantOutcome.Broken(broken.toString());

@@ -7,58 +7,58 @@ package io.matriarch.simulator.mutant;
 sealed interface Mutation {
 
     /** The method that is changed. */
-    Spot in();
+    MethodRef in();
 
     /** It does nothing but return {@code constant}. */
-    record AlwaysReturn(Spot in, Constant constant) implements Mutation {}
+    record AlwaysReturn(MethodRef in, Constant constant) implements Mutation {}
 
     /** It does not call {@code callee}, which has to return nothing or its receiver. */
-    record SkipCall(Spot in, Spot callee) implements Mutation {}
+    record SkipCall(MethodRef in, MethodRef callee) implements Mutation {}
 
     /** It calls {@code callee}, and goes on as if that had returned {@code constant}. */
-    record CallYields(Spot in, Spot callee, Constant constant) implements Mutation {}
+    record CallYields(MethodRef in, MethodRef callee, Constant constant) implements Mutation {}
 
     /** It calls {@code hook} instead of {@code callee}, with the same receiver and arguments. */
-    record ReplaceCall(Spot in, Spot callee, Spot hook) implements Mutation {}
+    record ReplaceCall(MethodRef in, MethodRef callee, MethodRef hook) implements Mutation {}
 
     /**
      * What it hands to {@code callee} goes through {@code hook} first.
      *
      * @param index of the argument, from 0, the receiver not counted
      */
-    record MapArgument(Spot in, Spot callee, int index, Spot hook) implements Mutation {}
+    record MapArgument(MethodRef in, MethodRef callee, int index, MethodRef hook) implements Mutation {}
 
     /** What it returns goes through {@code hook} first. */
-    record MapResult(Spot in, Spot hook) implements Mutation {}
+    record MapResult(MethodRef in, MethodRef hook) implements Mutation {}
 
     /** Where it reads {@code field} of any object it gets {@code other}, of the same class and type. */
-    record ReadAnotherField(Spot in, String field, String other) implements Mutation {}
+    record ReadAnotherField(MethodRef in, String field, String other) implements Mutation {}
 
     static Mutation alwaysReturn(String in, Constant constant) {
-        return new AlwaysReturn(Spot.of(in), constant);
+        return new AlwaysReturn(MethodRef.of(in), constant);
     }
 
     static Mutation skipCall(String in, String callee) {
-        return new SkipCall(Spot.of(in), Spot.of(callee));
+        return new SkipCall(MethodRef.of(in), MethodRef.of(callee));
     }
 
     static Mutation callYields(String in, String callee, Constant constant) {
-        return new CallYields(Spot.of(in), Spot.of(callee), constant);
+        return new CallYields(MethodRef.of(in), MethodRef.of(callee), constant);
     }
 
     static Mutation replaceCall(String in, String callee, String hook) {
-        return new ReplaceCall(Spot.of(in), Spot.of(callee), Spot.of(hook));
+        return new ReplaceCall(MethodRef.of(in), MethodRef.of(callee), MethodRef.of(hook));
     }
 
     static Mutation mapArgument(String in, String callee, int index, String hook) {
-        return new MapArgument(Spot.of(in), Spot.of(callee), index, Spot.of(hook));
+        return new MapArgument(MethodRef.of(in), MethodRef.of(callee), index, MethodRef.of(hook));
     }
 
     static Mutation mapResult(String in, String hook) {
-        return new MapResult(Spot.of(in), Spot.of(hook));
+        return new MapResult(MethodRef.of(in), MethodRef.of(hook));
     }
 
     static Mutation readAnotherField(String in, String field, String other) {
-        return new ReadAnotherField(Spot.of(in), field, other);
+        return new ReadAnotherField(MethodRef.of(in), field, other);
     }
 }

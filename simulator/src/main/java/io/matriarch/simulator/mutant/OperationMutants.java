@@ -28,7 +28,7 @@ final class OperationMutants {
                         "an adoption suspends failover until its lost primary is back",
                         "adoption-loses-its-primary",
                         Invariant.OUTAGE_WITHIN_RTO,
-                        Mutation.alwaysReturn("cluster.internal.handover.HandoverRecovery#events", Constants.NO_ONE)),
+                        Mutation.alwaysReturn("cluster.internal.handover.HandoverRecovery#events", Constants.EMPTY_LIST)),
                 mutant(
                         "fallback-replaces-a-lone-primary",
                         "an upgrade returns to the old version by itself although its primary has committed alone",
@@ -41,7 +41,7 @@ final class OperationMutants {
                         "a failover promotes another standby than the named one, which has as much WAL",
                         "named-failover-in-a-pause",
                         Invariant.THE_BEST_IS_PROMOTED,
-                        Mutation.alwaysReturn("failover.PledgedStandbys#isNamed", Constants.FALSE)),
+                        Mutation.alwaysReturn("failover.DetachedStandbys#isNamed", Constants.FALSE)),
                 mutant(
                         "rollout-ignores-admission",
                         "a rolling restart stops the primary while that commits alone and a standby is about to be synchronous",
@@ -54,7 +54,7 @@ final class OperationMutants {
                         "a task waits for a lost host beyond its deadline",
                         "task-loses-its-host",
                         Invariant.NO_OPERATION_STUCK,
-                        Mutation.alwaysReturn("cluster.TaskProgress#expired", Constants.NO_ONE)),
+                        Mutation.alwaysReturn("cluster.TaskProgress#expired", Constants.EMPTY_LIST)),
                 mutant(
                         "rotation-waits-for-its-primary",
                         "a password rotation waits for a lost primary beyond its deadline",
@@ -70,6 +70,6 @@ final class OperationMutants {
     }
 
     private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation mutation) {
-        return new Mutant(name, Family.PROTOCOL, wrong, List.of(mutation), Exposure.kept(plan), expected, MOST_SEEDS);
+        return new Mutant(name, MutantFamily.PROTOCOL, wrong, List.of(mutation), FaultScenario.fromCorpus(plan), expected, MOST_SEEDS);
     }
 }

@@ -9,7 +9,7 @@ import io.matriarch.failover.Observations;
 import io.matriarch.failover.Timings;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
 import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.node.NodeNews;
+import io.matriarch.node.NodeEvent;
 import io.matriarch.node.NodeSupervisor;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
@@ -39,7 +39,7 @@ public final class OrchestratorHooks {
     }
 
     /** Treats any outcome of fencing as a success. */
-    public static FenceOutcome hopeful(NodeNews.FenceEnded ended) {
+    public static FenceOutcome hopeful(NodeEvent.FenceEnded ended) {
         return switch (ended.outcome()) {
             case FenceOutcome.Fenced fenced -> fenced;
             case FenceOutcome.Failed _, FenceOutcome.Unreachable _, FenceOutcome.TimedOut _ ->
@@ -49,7 +49,7 @@ public final class OrchestratorHooks {
 
     /** Keeps the supervisor's last report of a lost connection, although the agent has answered since. */
     public static Optional<?> asToldLast(NodeSupervisor supervisor) {
-        return (Optional<?>) Inside.value(supervisor, "toldDetached");
+        return (Optional<?>) PrivateAccess.value(supervisor, "toldDetached");
     }
 
     /** Omits the last of three conditions. */
@@ -87,7 +87,7 @@ public final class OrchestratorHooks {
         for (var event : events) {
             next = next.evolve(event);
         }
-        Inside.call(Inside.value(actor, "reconciler"), "direct", next);
+        PrivateAccess.call(PrivateAccess.value(actor, "reconciler"), "direct", next);
         return effects.persist(events);
     }
 
@@ -103,14 +103,14 @@ public final class OrchestratorHooks {
 
     /** Sends the message only over the first link. */
     public static <T> void saidOnce(Optional<T> wish, Consumer<T> say, Object supervisor) {
-        if (Inside.number(supervisor, "lives") == 1) {
+        if (PrivateAccess.longField(supervisor, "lives") == 1) {
             wish.ifPresent(say);
         }
     }
 
     /** Sends the messages only over the first link. */
     public static <T> void allSaidOnce(Collection<T> wishes, Consumer<T> say, Object supervisor) {
-        if (Inside.number(supervisor, "lives") == 1) {
+        if (PrivateAccess.longField(supervisor, "lives") == 1) {
             wishes.forEach(say);
         }
     }

@@ -2,11 +2,11 @@ package io.matriarch.simulator.mutant;
 
 import static io.matriarch.simulator.mutant.Constants.EMPTY;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.NO_ONE;
+import static io.matriarch.simulator.mutant.Constants.EMPTY_LIST;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Exposure.drawn;
-import static io.matriarch.simulator.mutant.Exposure.kept;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
@@ -35,7 +35,7 @@ final class ProtocolMutants {
                 mutant(
                         "nothing-said-again",
                         "assignments are not resent after an agent reconnects",
-                        strike(1, 5, 15, new Fault.HostCrashed(Target.LEADER))
+                        scripted(1, 5, 15, new Fault.HostCrashed(Target.LEADER))
                                 .and(1, 10, 15, new Fault.NetworkLossy(0.3)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
@@ -45,31 +45,31 @@ final class ProtocolMutants {
                                 "java.util.Collection#forEach",
                                 HOOKS + "allSaidOnce"),
                         replaceCall(
-                                "node.NodeSupervisor#sayAgain", "java.util.Optional#ifPresent", HOOKS + "saidOnce")),
+                                "node.NodeSupervisor#repeatAssignment", "java.util.Optional#ifPresent", HOOKS + "saidOnce")),
                 mutant(
                         "work-said-once",
                         "an unfinished task is not resent to a restarted agent",
-                        kept("work-outlives-an-agent"),
+                        fromCorpus("work-outlives-an-agent"),
                         Invariant.NO_OPERATION_STUCK,
                         skipCall("node.NodeSupervisor#onAttached", "java.util.Collection#forEach")),
                 mutant(
                         "loss-told-once",
                         "the loss of the primary's agent is reported only the first time",
-                        kept("agent-gone-once-more"),
+                        fromCorpus("agent-gone-once-more"),
                         Invariant.NO_OPERATION_STUCK,
                         replaceCall(
                                 "node.NodeSupervisor#onAttached", "java.util.Optional#empty", HOOKS + "asToldLast")),
                 mutant(
                         "failure-said-to-be-done",
                         "a failed task is recorded as completed",
-                        kept("what-has-failed-is-not-done"),
+                        fromCorpus("what-has-failed-is-not-done"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields(
                                 "cluster.TaskProgress#onOutcome", "protocol.agent.AgentReport$Outcome#failure", EMPTY)),
                 mutant(
                         "failed-restart-ignored",
                         "a parameter rollout completes although a restart failed",
-                        kept("parameters-meet-a-full-disk"),
+                        fromCorpus("parameters-meet-a-full-disk"),
                         Invariant.NO_OPERATION_STUCK,
                         alwaysReturn("cluster.internal.rollout.RolloutProgress#failure", EMPTY)),
                 mutant(
@@ -93,7 +93,7 @@ final class ProtocolMutants {
                 mutant(
                         "old-word-of-etcd",
                         "an etcd outage is not reported, so its last answer is treated as current",
-                        strike(1, 2, 30, new Fault.EtcdFrozen())
+                        scripted(1, 2, 30, new Fault.EtcdFrozen())
                                 .and(14, 16, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         alwaysReturn("lease.WatchRule#silence", EMPTY)),
@@ -106,15 +106,15 @@ final class ProtocolMutants {
                 mutant(
                         "older-word-overrules",
                         "a delayed assignment overrides a newer one of the same epoch",
-                        kept("older-word-of-the-same-epoch"),
+                        fromCorpus("older-word-of-the-same-epoch"),
                         Invariant.NO_STALE_COMMAND_TAKES_EFFECT,
-                        alwaysReturn("agent.Orders#isOvertaken", FALSE)),
+                        alwaysReturn("agent.MessageHandler#isOvertaken", FALSE)),
                 mutant(
                         "well-until-suspected",
                         "the journal records a primary as healthy until the moment it was suspected",
                         drawn("host-crashed"),
                         Invariant.THE_JOURNAL_TELLS_THE_TIMES,
-                        callYields("cluster.ClusterReactions#suspect", "failover.NodeView#lastWellAt", EMPTY)),
+                        callYields("cluster.ClusterReactions#suspect", "failover.NodeView#lastHealthyAt", EMPTY)),
                 mutant(
                         "failover-begun-again",
                         "a second failover starts while one is in progress",
@@ -131,10 +131,10 @@ final class ProtocolMutants {
                 mutant(
                         "done-twice",
                         "an agent forgets which tasks it has performed",
-                        strike(2, 2.05, 0, new Fault.Restart(Target.STANDBY))
+                        scripted(2, 2.05, 0, new Fault.Restart(Target.STANDBY))
                                 .and(2.06, 2.3, 6, new Fault.CutFromOrchestrators(Target.ALL)),
                         Invariant.NO_STALE_COMMAND_TAKES_EFFECT,
-                        alwaysReturn("agent.Pledge#hasDone", FALSE)),
+                        alwaysReturn("agent.PersistedState#hasDone", FALSE)),
                 mutant(
                         "effect-before-persist",
                         "agents receive a decision before it is in the journal",
@@ -163,7 +163,7 @@ final class ProtocolMutants {
                         "the completion of a task is never recorded",
                         drawn("restart"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.TaskProgress#events", NO_ONE)),
+                        alwaysReturn("cluster.TaskProgress#events", EMPTY_LIST)),
                 mutant(
                         "change-never-given-up",
                         "a failover waits indefinitely for a candidate that is never promoted",
@@ -175,7 +175,7 @@ final class ProtocolMutants {
                         "an agent acts in an epoch before persisting it",
                         drawn("host-crashed"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        readAnotherField("agent.Turn#isPledged", "saved", "pledge")),
+                        readAnotherField("agent.StepContext#isEpochPersisted", "saved", "pledge")),
                 mutant(
                         "answers-before-pledge",
                         "an agent acknowledges an epoch before persisting it",
@@ -185,13 +185,13 @@ final class ProtocolMutants {
                 mutant(
                         "news-not-heard-first",
                         "reports that arrive during a journal write are read only after the decision is executed, so a recovered primary is demoted",
-                        strike(10, 10, 30, new Fault.JournalSlow(1.126))
+                        scripted(10, 10, 30, new Fault.JournalSlow(1.126))
                                 .and(28, 32, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn(ACTOR + "hasUnreadMessages", FALSE),
                         // The wait for etcd would let those reports through too.
                         alwaysReturn("cluster.DeciderKey#isReserved", TRUE),
-                        alwaysReturn("agent.Orders#isBack", FALSE)),
+                        alwaysReturn("agent.MessageHandler#hasRecoveredAsPrimary", FALSE)),
                 mutant(
                         "gives-way-though-it-is-back",
                         "a primary that was presumed failed is not told so, and is demoted although it accepts writes again",
@@ -207,7 +207,7 @@ final class ProtocolMutants {
                 mutant(
                         "watch-missed",
                         "changes that the etcd watch missed are never polled",
-                        strike(0.2, 0.8, 0, new Fault.EtcdWatchesLost())
+                        scripted(0.2, 0.8, 0, new Fault.EtcdWatchesLost())
                                 .and(21, 21.5, 60, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.OUTAGE_WITHIN_RTO,
                         skipCall(RECONCILER + "fulfil", "java.util.Optional#ifPresent"),
@@ -219,7 +219,7 @@ final class ProtocolMutants {
                 mutant(
                         "journal-without-key",
                         "the journal accepts the same sequence number from two orchestrators",
-                        strike(1, 3, 42, new Fault.TwoOrchestrators())
+                        scripted(1, 3, 42, new Fault.TwoOrchestrators())
                                 .and(5, 10, 30, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.ONE_WRITER_PER_SEQUENCE_NUMBER,
                         callYields(
@@ -229,7 +229,7 @@ final class ProtocolMutants {
     }
 
     private static Mutant mutant(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.PROTOCOL, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.PROTOCOL, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

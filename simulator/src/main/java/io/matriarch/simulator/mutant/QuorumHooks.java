@@ -1,8 +1,8 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.agent.ServerWork;
-import io.matriarch.failover.PledgedStandbys;
+import io.matriarch.failover.DetachedStandbys;
 import io.matriarch.lease.LeaderSnapshot;
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -23,20 +23,20 @@ public final class QuorumHooks {
 
     /** The newest accepted epoch, whether or not it is persisted. */
     public static Optional<Epoch> theNewest(Optional<Epoch> kept, Object turn) {
-        return kept.map(_ -> ((Pledge) Inside.value(turn, "pledge")).accepted());
+        return kept.map(_ -> ((PersistedState) PrivateAccess.value(turn, "persisted")).accepted());
     }
 
     /** Configures PostgreSQL before etcd records the set. */
     public static void tellFirst(Object turn, StandbyRecord next, long revision) {
-        if (Inside.truth(Inside.value(turn, "duty"), "isIdle")) {
-            Inside.call(turn, "serve", new ServerWork.Count(next.epoch(), next.current(), false));
+        if (PrivateAccess.callBoolean(PrivateAccess.value(turn, "work"), "isIdle")) {
+            PrivateAccess.call(turn, "begin", new ServerWork.Count(next.epoch(), next.current(), false));
         }
-        Inside.callStatic(turn, "io.matriarch.agent.LeaseKeeping", "record", turn, next, revision);
+        PrivateAccess.callStatic(turn, "io.matriarch.agent.LeaseRules", "record", turn, next, revision);
     }
 
     /** Drops the former synchronous standby sets. */
     public static StandbyRecord withoutFormer(StandbyRecord record) {
-        return record.arrived();
+        return record.completed();
     }
 
     /** Only the last set counts. */
@@ -56,8 +56,8 @@ public final class QuorumHooks {
 
     /** The end of WAL from before the last WAL sender reloaded. */
     public static Optional<Lsn> theBarrier(Optional<Lsn> end, Object turn) {
-        var applied = (Optional<?>) Inside.value(Inside.value(turn, "acknowledging"), "applied");
-        return applied.map(known -> ((Optional<?>) Inside.value(known, "barrier")).map(Lsn.class::cast))
+        var applied = (Optional<?>) PrivateAccess.value(PrivateAccess.value(turn, "sync"), "applied");
+        return applied.map(known -> ((Optional<?>) PrivateAccess.value(known, "barrier")).map(Lsn.class::cast))
                 .orElse(end);
     }
 
@@ -73,13 +73,13 @@ public final class QuorumHooks {
     }
 
     /** All detached standbys, regardless of their positions. */
-    public static Collection<InstanceId> allThatPledged(PledgedStandbys pledged, Object position) {
+    public static Collection<InstanceId> allThatPledged(DetachedStandbys pledged, Object position) {
         return pledged.instances();
     }
 
     /** Compares LSNs and ignores timelines. */
     public static int byPositionAlone(Comparator<?> order, Object one, Object other) {
-        return ((Lsn) Inside.value(one, "lsn")).compareTo((Lsn) Inside.value(other, "lsn"));
+        return ((Lsn) PrivateAccess.value(one, "lsn")).compareTo((Lsn) PrivateAccess.value(other, "lsn"));
     }
 
     /** Leaves the epoch out of a standby's name. */

@@ -1,12 +1,12 @@
 package io.matriarch.simulator.mutant;
 
 import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.NO_ONE;
+import static io.matriarch.simulator.mutant.Constants.EMPTY_LIST;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Exposure.drawn;
-import static io.matriarch.simulator.mutant.Exposure.inQuorumMode;
-import static io.matriarch.simulator.mutant.Exposure.kept;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
@@ -34,10 +34,10 @@ final class QuorumMutants {
                 mutant(
                         "pledge-told-before-it-is-kept",
                         "a standby reports that it has detached before persisting the epoch",
-                        strike(1, 3, 30, new Fault.FsyncStalled(Target.STANDBY))
+                        scripted(1, 3, 30, new Fault.FsyncStalled(Target.STANDBY))
                                 .and(4, 8, 30, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        callYields("agent.Reporting#hasKeptPledge", "agent.Turn#isPledged", TRUE),
+                        callYields("agent.Reporting#isDetachedInEpoch", "agent.StepContext#isEpochPersisted", TRUE),
                         mapArgument(
                                 "agent.Reporting#build", "protocol.agent.AgentReport#<init>", 9, HOOKS + "theNewest")),
                 mutant(
@@ -45,21 +45,21 @@ final class QuorumMutants {
                         "a standby reports that it has detached while it still receives WAL from the old primary",
                         drawn("machine-stalled"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        callYields("agent.Reporting#hasKeptPledge", "agent.ServerView#detached", TRUE),
-                        callYields("agent.Reporting#hasKeptPledge", "agent.Duty#isIdle", TRUE)),
+                        callYields("agent.Reporting#isDetachedInEpoch", "agent.ServerView#detached", TRUE),
+                        callYields("agent.Reporting#isDetachedInEpoch", "agent.RunningWork#isIdle", TRUE)),
                 mutant(
                         "position-from-before-the-pledge",
                         "a detached standby reports the WAL position that it had before detaching",
                         // The primary is alive and takes writes.
-                        strike(2, 40, 0, new Fault.ForcedFailover()),
+                        scripted(2, 40, 0, new Fault.ForcedFailover()),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        skipCall("agent.ServerNews#done", "protocol.agent.PostgresReport#withoutPosition")),
+                        skipCall("agent.ServerViewUpdater#done", "protocol.agent.PostgresReport#withoutPosition")),
                 mutant(
                         "told-before-it-is-recorded",
                         "synchronous_standby_names changes before etcd records the new set",
                         aStandbyComesAndGoes(),
                         Invariant.LOSS_WITHIN_RPO,
-                        replaceCall("agent.Acknowledgements#pursue", "agent.LeaseKeeping#record", HOOKS + "tellFirst")),
+                        replaceCall("agent.SyncStandbyRules#pursue", "agent.LeaseRules#record", HOOKS + "tellFirst")),
                 mutant(
                         "former-sets-struck-at-once",
                         "former synchronous standby sets are dropped as soon as a new set is recorded",
@@ -69,9 +69,9 @@ final class QuorumMutants {
                 mutant(
                         "former-sets-never-struck",
                         "former synchronous standby sets are never dropped, so every failover depends on them",
-                        strike(1, 5, 30, new Fault.HostCrashed(Target.STANDBY)),
+                        scripted(1, 5, 30, new Fault.HostCrashed(Target.STANDBY)),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("agent.Acknowledgements#isHeld", FALSE)),
+                        alwaysReturn("agent.SyncStandbyRules#isFlushedByQuorum", FALSE)),
                 mutant(
                         "nothing-inherited",
                         "a new primary does not inherit the synchronous standby sets of the old one",
@@ -81,7 +81,7 @@ final class QuorumMutants {
                 mutant(
                         "debts-forgotten",
                         "a new primary drops the old primary's synchronous standby sets without confirmation",
-                        kept("next-leader-lost-too"),
+                        fromCorpus("next-leader-lost-too"),
                         Invariant.LOSS_WITHIN_RPO,
                         callYields("lease.LeaseProtocol#record", "java.util.Optional#isPresent", TRUE),
                         callYields("lease.LeaseProtocol#record", "java.util.Optional#equals", TRUE)),
@@ -90,32 +90,32 @@ final class QuorumMutants {
                         "every detached standby is assumed to have all WAL of the new primary",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
-                        callYields("failover.PledgedStandbys#asFar", "failover.PledgedStandbys$Position#equals", TRUE)),
+                        callYields("failover.DetachedStandbys#withSameWal", "failover.DetachedStandbys$Position#equals", TRUE)),
                 mutant(
                         "no-barrier",
                         "a former synchronous standby set is dropped before the new set has caught up",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.Acknowledgements#isHeld", TRUE)),
+                        alwaysReturn("agent.SyncStandbyRules#isFlushedByQuorum", TRUE)),
                 mutant(
                         "not-every-process-has-heard",
                         "a former synchronous standby set is dropped while a WAL sender still uses it",
                         aProcessKnowsTooLittle(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.Acknowledgements#haveAllHeard", TRUE)),
+                        alwaysReturn("agent.SyncStandbyRules#haveAllReloaded", TRUE)),
                 mutant(
                         "stale-senders-never-matter",
                         "WAL senders that have not reloaded are ignored although more standbys have to acknowledge",
                         aProcessKnowsTooLittle(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.Acknowledgements#needsMoreThanBefore", FALSE)),
+                        alwaysReturn("agent.SyncStandbyRules#needsMoreThanBefore", FALSE)),
                 mutant(
                         "barrier-before-the-last-has-heard",
                         "commits that a WAL sender released under a former synchronous standby set are not waited for",
                         aStaleWalSenderReleasesACommitAndExits(),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(
-                                "agent.Acknowledgements#arrive", "agent.Acknowledging#heard", 0, HOOKS + "theBarrier")),
+                                "agent.SyncStandbyRules#completeChange", "agent.SyncStandbyState#reloaded", 0, HOOKS + "theBarrier")),
                 mutant(
                         "nobody-counts-by-both",
                         "the record ignores that a WAL sender may combine the quorum size of one set with the members of another",
@@ -127,7 +127,7 @@ final class QuorumMutants {
                         "a failover detaches only the current synchronous standby set",
                         theNextLeaderOwesALaggardSomething(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        replaceCall(RECORD + "isRevokedBy", RECORD + "inForce", HOOKS + "onlyCurrent")),
+                        replaceCall(RECORD + "isFencedBy", RECORD + "inForce", HOOKS + "onlyCurrent")),
                 mutant(
                         "other-standbys-not-noticed",
                         "the leader key is acquired although the synchronous standby set changed after the standbys were detached",
@@ -142,63 +142,63 @@ final class QuorumMutants {
                         "detaching n-k of n synchronous standbys counts as enough",
                         drawn("host-crashed"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        mapResult("protocol.cluster.StandbySet#pledgesNeeded", HOOKS + "oneLess")),
+                        mapResult("protocol.cluster.StandbySet#detachmentsNeeded", HOOKS + "oneLess")),
                 mutant(
                         "the-gone-are-counted",
                         "a failed standby stays in the synchronous standby set, and a failover depends on it",
                         drawn("host-crashed"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("cluster.StandbyChoice#there", "cluster.StandbyChoice#isMissed", FALSE)),
+                        callYields("cluster.SyncStandbyChoice#there", "cluster.SyncStandbyChoice#isAbsent", FALSE)),
                 mutant(
                         "stopped-leader-succeeded-by-less",
                         "once a stopped primary has persisted the new epoch, a detached standby with less WAL is promoted",
                         // The standby with all WAL cannot be detached.
-                        strike(1.5, 2, 40, new Fault.ReplicationBroken(Target.STANDBY))
+                        scripted(1.5, 2, 40, new Fault.ReplicationBroken(Target.STANDBY))
                                 .and(2.1, 2.1, 40, new Fault.CutFromOrchestrators(Target.CANDIDATE))
                                 .and(2.2, 2.7, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("failover.PledgedStandbys#hasAll", TRUE)),
+                        alwaysReturn("failover.DetachedStandbys#hasAllWal", TRUE)),
                 mutant(
                         "counted-without-a-pledge",
                         "a standby counts as detached as soon as it is asked to detach",
                         drawn("host-crashed"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("failover.PledgedStandbys#hasPledged", TRUE)),
+                        alwaysReturn("failover.DetachedStandbys#hasDetached", TRUE)),
                 mutant(
                         "pledge-of-an-earlier-epoch",
                         "a standby that detached for an earlier epoch counts as detached for the current one",
                         // The primary has reported its exit, misses the next epoch, and restarts in its own.
-                        strike(1, 1.5, 20, new Fault.JournalSlow(0.3))
+                        scripted(1, 1.5, 20, new Fault.JournalSlow(0.3))
                                 .and(4, 4, 0, new Fault.PostmasterKilled(Target.LEADER))
                                 .and(4.05, 4.3, 20, new Fault.CutFromOrchestrators(Target.LEADER)),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        callYields("failover.PledgedStandbys#hasPledged", "protocol.id.Epoch#isBefore", FALSE)),
+                        callYields("failover.DetachedStandbys#hasDetached", "protocol.id.Epoch#isBefore", FALSE)),
                 mutant(
                         "timeline-of-the-pledged-ignored",
                         "the detached standby with the highest LSN is promoted, regardless of its timeline",
                         aStandbyStaysWithTheOldLeader(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         replaceCall(
-                                "failover.PledgedStandbys$Position#compareTo",
+                                "failover.DetachedStandbys$Position#compareTo",
                                 "java.util.Comparator#compare",
                                 HOOKS + "byPositionAlone")),
                 mutant(
                         "writes-before-anybody-counts",
                         "a primary accepts writes before synchronous_standby_names is set",
                         // The next primary has to be started first.
-                        strike(2, 6, 0, new Fault.PostmasterKilled(Target.ALL)),
+                        scripted(2, 6, 0, new Fault.PostmasterKilled(Target.ALL)),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.Acknowledgements#areReady", TRUE),
-                        callYields("agent.Turn#serve", "agent.Turn#countsAsRecorded", TRUE)),
+                        alwaysReturn("agent.SyncStandbyRules#mayAcceptWrites", TRUE),
+                        callYields("agent.StepContext#begin", "agent.StepContext#appliesRecordedSet", TRUE)),
                 mutant(
                         "least-advanced-of-the-pledged",
                         "the detached standby with the least WAL is promoted",
                         aLaggardRemains(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        replaceCall("failover.PledgedStandbys#bestOf", "java.util.stream.Stream#max", HOOKS + "least"),
+                        replaceCall("failover.DetachedStandbys#bestOf", "java.util.stream.Stream#max", HOOKS + "least"),
                         replaceCall(
-                                "failover.PledgedStandbys#bestOf",
-                                "failover.PledgedStandbys#noFurtherThan",
+                                "failover.DetachedStandbys#bestOf",
+                                "failover.DetachedStandbys#noFurtherThan",
                                 HOOKS + "allThatPledged")),
                 mutant(
                         "name-without-epoch",
@@ -206,43 +206,43 @@ final class QuorumMutants {
                         drawn("node-cut-off"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
                         replaceCall("protocol.agent.StandbyName#of", "java.util.Optional#map", HOOKS + "withoutEpoch"),
-                        callYields("agent.Acknowledgements#counted", "java.lang.String#endsWith", TRUE)),
+                        callYields("agent.SyncStandbyRules#linksOfEpoch", "java.lang.String#endsWith", TRUE)),
                 mutant(
                         "vouched-for-while-it-may-count-nobody",
                         "standby acknowledgements extend the write deadline while the empty synchronous standby set is still in force",
                         aLeaderThatHasOnlyBegunToCount(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        callYields("agent.Singing#count", "java.util.List#contains", FALSE)),
+                        callYields("agent.Heartbeat#syncStandbys", "java.util.List#contains", FALSE)),
                 mutant(
                         "canary-counts-from-its-answer",
                         "the write deadline is counted from the acknowledgement of a heartbeat write instead of its start",
                         // In quorum mode a primary has a deadline only where it cannot be waived, as in an adoption.
-                        inQuorumMode(strike(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
+                        inQuorumMode(scripted(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
-                                "agent.Singing#sung",
-                                "agent.Singing#vouched",
+                                "agent.Heartbeat#ended",
+                                "agent.Heartbeat#extendDeadline",
                                 2,
                                 "simulator.mutant.LeaseHooks#whenAnswered")),
                 mutant(
                         "waits-for-nobody",
                         "synchronous replication is turned off when no standby is streaming",
-                        strike(1, 2, 40, new Fault.HostCrashed(Target.STANDBY))
+                        scripted(1, 2, 40, new Fault.HostCrashed(Target.STANDBY))
                                 .and(3, 4, 40, new Fault.HostCrashed(Target.CANDIDATE)),
                         Invariant.LOSS_WITHIN_RPO,
-                        callYields("cluster.StandbyChoice#event", "protocol.cluster.StandbySet#isEmpty", FALSE)),
+                        callYields("cluster.SyncStandbyChoice#event", "protocol.cluster.StandbySet#isEmpty", FALSE)),
                 mutant(
                         "always-strict",
                         "commits wait for a lost standby although pg_sync_strict is false",
-                        kept("all-standbys-lost-unattended"),
+                        fromCorpus("all-standbys-lost-unattended"),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("cluster.StandbyChoice#goesOnAlone", FALSE)),
+                        alwaysReturn("cluster.SyncStandbyChoice#mayCommitAlone", FALSE)),
                 mutant(
                         "empty-set-is-detached",
                         "a standby is promoted although the primary has committed without it",
-                        kept("primary-lost-while-alone"),
+                        fromCorpus("primary-lost-while-alone"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("protocol.cluster.StandbySet#isRevokedBy", TRUE)),
+                        alwaysReturn("protocol.cluster.StandbySet#isFencedBy", TRUE)),
                 mutant(
                         "one-byte-may-be-lost",
                         "pg_rpo 0 is treated as 1, so replication is asynchronous",
@@ -254,30 +254,30 @@ final class QuorumMutants {
                         "all timeouts are derived from a pg_rto of 60 s",
                         drawn("host-crashed"),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        callYields("failover.Timings#reckon", "java.time.Duration#toSeconds", new Constant.Whole(60))),
+                        callYields("failover.Timings#derive", "java.time.Duration#toSeconds", new Constant.Whole(60))),
                 mutant(
                         "nosync-acknowledges",
                         "commits wait for a standby that is tagged nosync",
-                        new Exposure.WithOneOffline(drawn("host-crashed")),
+                        new FaultScenario.WithOneOffline(drawn("host-crashed")),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("protocol.spec.InstanceSpec#mayAcknowledge", TRUE)),
+                        alwaysReturn("protocol.spec.InstanceSpec#mayBeSynchronous", TRUE)),
                 mutant(
                         "offline-alone-acknowledges",
                         "a commit can be acknowledged by an offline standby alone",
-                        new Exposure.OfSize(3, new Exposure.WithOneOffline(drawn("host-crashed"))),
+                        new FaultScenario.OfSize(3, new FaultScenario.WithOneOffline(drawn("host-crashed"))),
                         Invariant.CONVERGES_AFTER_HEALING,
                         callYields(
                                 "protocol.cluster.ClusterState#standbysOf",
-                                "protocol.spec.InstanceSpec#mayLead",
+                                "protocol.spec.InstanceSpec#mayBePromoted",
                                 TRUE)),
                 mutant(
                         "no-witness-asked",
                         "a primary that the orchestrator cannot reach is replaced although standbys receive its WAL",
-                        strike(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER)),
+                        scripted(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("failover.SynchronousStandbys#witnesses", NO_ONE),
-                        alwaysReturn("failover.Revocation#isGone", TRUE),
-                        alwaysReturn("failover.Testimony#isEnough", TRUE)));
+                        alwaysReturn("failover.SynchronousStandbys#witnesses", EMPTY_LIST),
+                        alwaysReturn("failover.QuorumFailover#isGone", TRUE),
+                        alwaysReturn("failover.FailureScore#isEnough", TRUE)));
     }
 
     /**
@@ -285,10 +285,10 @@ final class QuorumMutants {
      * primary is lost before its only standby has caught up, and the other standby returns. Of the instances that do
      * not stream, the last is the new primary.
      */
-    private static Exposure aStandbyStaysWithTheOldLeader() {
-        return new Exposure.OfSize(
+    private static FaultScenario aStandbyStaysWithTheOldLeader() {
+        return new FaultScenario.OfSize(
                 4,
-                strike(1, 1, 30, new Fault.CutFromEtcd(Target.LEADER))
+                scripted(1, 1, 30, new Fault.CutFromEtcd(Target.LEADER))
                         .and(1, 1, 30, new Fault.CutFromOrchestrators(Target.LEADER))
                         .and(1.1, 1.1, 2.2, new Fault.CutFromOrchestrators(Target.STANDBY))
                         .and(2.8, 2.8, 0.3, new Fault.ReplicationBroken(Target.CANDIDATE))
@@ -300,11 +300,11 @@ final class QuorumMutants {
      * A standby returns, but the primary cannot record it in etcd before the others are detached and a candidate is
      * chosen. The candidate reaches etcd a little later, and learns late that its failover was aborted.
      */
-    private static Exposure aStandbyIsCountedAgainWhileEtcdIsAway() {
-        return new Exposure.OfSize(
+    private static FaultScenario aStandbyIsCountedAgainWhileEtcdIsAway() {
+        return new FaultScenario.OfSize(
                 4,
                 // Down for longer than wal_sender_timeout, so that the former sets are dropped first.
-                strike(1, 1, 15, new Fault.HostCrashed(Target.STANDBY))
+                scripted(1, 1, 15, new Fault.HostCrashed(Target.STANDBY))
                         .and(17.2, 17.2, 7, new Fault.CutFromEtcd(Target.LEADER))
                         .and(20, 20, 20, new Fault.CutFromOrchestrators(Target.LEADER))
                         .and(20, 20, 20, new Fault.CutFromOrchestrators(Target.STANDBY))
@@ -317,10 +317,10 @@ final class QuorumMutants {
      * The primary loses etcd before it can drop the empty set there, and then everything but one standby. Only its
      * lease protects it, and an operator forces a failover when that expires.
      */
-    private static Exposure aLeaderThatHasOnlyBegunToCount() {
-        return new Exposure.OfSize(
+    private static FaultScenario aLeaderThatHasOnlyBegunToCount() {
+        return new FaultScenario.OfSize(
                 3,
-                strike(0.1, 0.15, 44, new Fault.CutFromEtcd(Target.LEADER))
+                scripted(0.1, 0.15, 44, new Fault.CutFromEtcd(Target.LEADER))
                         .and(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
                         .and(1, 1, 43, new Fault.CutFromOrchestrators(Target.STANDBY))
                         .and(1.1, 1.1, 43, new Fault.ReplicationBroken(Target.CANDIDATE))
@@ -328,18 +328,18 @@ final class QuorumMutants {
     }
 
     /** The set shrinks and grows. */
-    private static Exposure aStandbyComesAndGoes() {
-        return strike(1, 3, 12, new Fault.ReplicationBroken(Target.STANDBY));
+    private static FaultScenario aStandbyComesAndGoes() {
+        return scripted(1, 3, 12, new Fault.ReplicationBroken(Target.STANDBY));
     }
 
     /**
      * With three standbys, fewer acknowledgements are needed while one is down. When it returns, a WAL sender reloads
      * late, and then another standby is slow.
      */
-    private static Exposure aProcessKnowsTooLittle() {
-        return new Exposure.OfSize(
+    private static FaultScenario aProcessKnowsTooLittle() {
+        return new FaultScenario.OfSize(
                 4,
-                strike(1, 1.2, 15, new Fault.HostCrashed(Target.STANDBY))
+                scripted(1, 1.2, 15, new Fault.HostCrashed(Target.STANDBY))
                         .and(16, 16.5, 3, new Fault.WalSenderHung(Target.CANDIDATE))
                         .and(18, 19.2, 10, new Fault.FsyncStalled(Target.CANDIDATE)));
     }
@@ -349,30 +349,30 @@ final class QuorumMutants {
      * reaches only the third. The stopped sender resumes, releases that commit by ANY 1, and exits because its standby has disconnected: two
      * standbys now have the barrier, and only one has the commit.
      */
-    private static Exposure aStaleWalSenderReleasesACommitAndExits() {
-        return new Exposure.OfSize(
+    private static FaultScenario aStaleWalSenderReleasesACommitAndExits() {
+        return new FaultScenario.OfSize(
                 4,
-                strike(1, 1.2, 15, new Fault.HostCrashed(Target.STANDBY))
+                scripted(1, 1.2, 15, new Fault.HostCrashed(Target.STANDBY))
                         .and(16, 16.1, 3.5, new Fault.WalSenderHung(Target.CANDIDATE))
                         .and(18.5, 19, 10, new Fault.FsyncStalled(Target.CANDIDATE))
                         .and(19.3, 19.4, 10, new Fault.ReplicationBroken(Target.STANDBY)));
     }
 
     /** One standby lags behind the others at the failover. */
-    private static Exposure aLaggardRemains() {
-        return strike(1, 2, 40, new Fault.ReplicationBroken(Target.STANDBY))
+    private static FaultScenario aLaggardRemains() {
+        return scripted(1, 2, 40, new Fault.ReplicationBroken(Target.STANDBY))
                 .and(3, 5, 40, new Fault.HostCrashed(Target.LEADER));
     }
 
     /** One standby lacks WAL of the next primary, which is lost before that standby catches up. */
-    private static Exposure theNextLeaderOwesALaggardSomething() {
-        return strike(0.8, 1.1, 40, new Fault.ReplicationBroken(Target.STANDBY))
+    private static FaultScenario theNextLeaderOwesALaggardSomething() {
+        return scripted(0.8, 1.1, 40, new Fault.ReplicationBroken(Target.STANDBY))
                 .and(1.2, 1.3, 40, new Fault.HostCrashed(Target.LEADER))
                 .and(2.4, 2.9, 40, new Fault.HostCrashed(Target.LEADER));
     }
 
     private static Mutant mutant(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.QUORUM, wrong, List.of(mutations), inQuorumMode(exposure), expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.QUORUM, wrong, List.of(mutations), inQuorumMode(exposure), expected, MOST_SEEDS);
     }
 }

@@ -1,11 +1,11 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 
 /** Hooks that plant bugs in the rejoin of standbys. */
 public final class RepairHooks {
@@ -34,19 +34,19 @@ public final class RepairHooks {
 
     /** Treats every primary after the first as already configured. */
     public static boolean alwaysAfterTheFirst(Object server, Object turn, Assignment.Lead goal) {
-        return goal.epoch().value() > 1 || Inside.truth(server, "converged");
+        return goal.epoch().value() > 1 || PrivateAccess.callBoolean(server, "converged");
     }
 
     /** Clones only in the first epoch. */
     public static void copyAtFirstOnly(Object turn, Upstream leader) {
-        var pledge = (Pledge) Inside.value(turn, "pledge");
+        var pledge = (PersistedState) PrivateAccess.value(turn, "persisted");
         if (pledge.accepted().value() == 1) {
-            Inside.callStatic(turn, "io.matriarch.agent.Following", "copy", turn, leader);
+            PrivateAccess.callStatic(turn, "io.matriarch.agent.Following", "cloneWhenDue", turn, leader);
         }
     }
 
     /** Takes every upstream for one that Matriarch does not run. */
-    public static GivenUp everythingGivenUp(GivenUp own, GivenUp upstream) {
-        return GivenUp.everything(own.and(upstream).system());
+    public static DiscardableWal everythingGivenUp(DiscardableWal own, DiscardableWal upstream) {
+        return DiscardableWal.everything(own.and(upstream).system());
     }
 }

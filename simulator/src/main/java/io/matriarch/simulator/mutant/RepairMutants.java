@@ -4,9 +4,9 @@ import static io.matriarch.simulator.mutant.Constants.EMPTY;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
 import static io.matriarch.simulator.mutant.Constants.ZERO;
-import static io.matriarch.simulator.mutant.Exposure.drawn;
-import static io.matriarch.simulator.mutant.Exposure.kept;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
@@ -31,13 +31,13 @@ final class RepairMutants {
                 repair(
                         "rewind-skipped",
                         "a server with diverged WAL is started as a standby without a rewind",
-                        strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
+                        scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument("agent.Following#start", "agent.Rebuilding#begin", 1, HOOKS + "asItIs")),
                 repair(
                         "copied-without-need",
                         "a server with diverged WAL is cloned although a rewind would suffice",
-                        strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
+                        scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.NO_FLAPPING,
                         mapArgument("agent.Following#start", "agent.Rebuilding#begin", 1, HOOKS + "aCopy")),
                 repair(
@@ -49,7 +49,7 @@ final class RepairMutants {
                 repair(
                         "better-copy-overwritten",
                         "a standby is cloned from a primary that has lost WAL of its own",
-                        kept("primary-boots-from-an-older-copy"),
+                        fromCorpus("primary-boots-from-an-older-copy"),
                         Invariant.READABLE_COMMITS_SURVIVE,
                         alwaysReturn("protocol.internal.DiscardedWal#beyondDecision", FALSE)),
                 repair(
@@ -61,39 +61,39 @@ final class RepairMutants {
                 repair(
                         "timeline-number-shared",
                         "a candidate takes the next timeline number that is unused on its own server",
-                        kept("ahead-on-another-fork"),
+                        fromCorpus("ahead-on-another-fork"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         alwaysReturn("cluster.Assignments#leastTimeline", EMPTY)),
                 repair(
                         "empty-database-for-lost-data",
                         "a primary whose data directory is missing runs initdb",
-                        kept("leader-comes-back-without-its-data"),
+                        fromCorpus("leader-comes-back-without-its-data"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         callYields("agent.Leading#initialize", "protocol.agent.Assignment$Lead#mayInitialize", TRUE)),
                 repair(
                         "data-of-another-cluster",
                         "a primary starts on the data directory of another cluster",
-                        kept("volume-of-another-cluster-leader"),
+                        fromCorpus("volume-of-another-cluster-leader"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         alwaysReturn("agent.ServerView#isForeignTo", FALSE)),
                 repair(
                         "failures-never-forgotten",
                         "a standby's failure count is not reset when it streams again",
-                        strike(1, 2, 0, new Fault.PostmasterKilled(Target.STANDBY))
+                        scripted(1, 2, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(8, 9, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(15, 16, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(22, 23, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(29, 30, 0, new Fault.PostmasterKilled(Target.STANDBY)),
                         Invariant.NO_FLAPPING,
-                        skipCall("agent.RepairProgress#streams", "agent.RepairProgress#reset")),
+                        skipCall("agent.RejoinProgress#streams", "agent.RejoinProgress#reset")),
                 repair(
                         "fit-not-checked",
                         "a data directory on an old timeline is assumed to be able to stream",
-                        strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
+                        scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
                                 "agent.ServerTasks#workEnded",
-                                "agent.RepairProgress#fitted",
+                                "agent.RejoinProgress#compared",
                                 2,
                                 HOOKS + "anythingFits")),
                 repair(
@@ -107,16 +107,16 @@ final class RepairMutants {
                 repair(
                         "wal-kept-for-who-streams-from-another",
                         "a primary retains WAL indefinitely for a cascading standby",
-                        kept("streams-by-way-of-another"),
+                        fromCorpus("streams-by-way-of-another"),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        alwaysReturn("agent.postgres.WalKeeping#isDivided", FALSE)),
+                        alwaysReturn("agent.postgres.WalRetainers#hasCascading", FALSE)),
                 repair(
                         "streams-by-way-of-one-that-does-not-follow",
                         "a cascading standby keeps streaming from a standby that has yet to be cloned from the new primary",
-                        kept("relay-replaced-after-a-promotion-by-hand"),
+                        fromCorpus("relay-replaced-after-a-promotion-by-hand"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         callYields(
-                                "cluster.internal.common.Relays#asSoonAsTheyFollow",
+                                "cluster.internal.common.CascadingReplication#directUntilUpstreamStreams",
                                 "failover.NodeView#hasStreamedFrom",
                                 TRUE)),
                 repair(
@@ -143,10 +143,10 @@ final class RepairMutants {
                 repair(
                         "never-copied",
                         "a failed rewind is never followed by a clone",
-                        strike(1, 10, 20, new Fault.NodeCutOff(Target.LEADER))
+                        scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER))
                                 .and(1, 1, 60, new Fault.RewindFails(Target.ALL)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        replaceCall("agent.Following#fromDown", "agent.Following#copy", HOOKS + "copyAtFirstOnly")),
+                        replaceCall("agent.Following#fromStopped", "agent.Following#cloneWhenDue", HOOKS + "copyAtFirstOnly")),
                 repair(
                         "removed-wal-awaited",
                         "a standby keeps requesting WAL that the primary has removed",
@@ -154,27 +154,27 @@ final class RepairMutants {
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
                                 "agent.ServerTasks#workEnded",
-                                "agent.RepairProgress#fitted",
+                                "agent.RejoinProgress#compared",
                                 2,
                                 HOOKS + "walIsNeverRemoved")),
                 stability(
                         "handed-over-again-at-once",
                         "a new primary is switched over again immediately because its disk is also filling up",
-                        kept("disks-run-full-one-after-the-other"),
+                        fromCorpus("disks-run-full-one-after-the-other"),
                         Invariant.NO_FLAPPING,
-                        callYields("cluster.Relief#isDue", "java.time.Instant#isBefore", FALSE)),
+                        callYields("cluster.DiskFullSwitchover#isDue", "java.time.Instant#isBefore", FALSE)),
                 stability(
                         "handed-over-to-nobody-better",
                         "a primary that is low on disk space is switched over to a standby with no more free space",
-                        kept("no-room-anywhere"),
+                        fromCorpus("no-room-anywhere"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("cluster.Relief#hasRoom", TRUE)),
+                        alwaysReturn("cluster.DiskFullSwitchover#hasSpace", TRUE)),
                 stability(
                         "no-back-off",
                         "failed operations are retried immediately and indefinitely",
                         drawn("disk-full"),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("agent.Turn#mayTry", TRUE)),
+                        alwaysReturn("agent.StepContext#mayTry", TRUE)),
                 stability(
                         "one-missed-heartbeat",
                         "a slightly late report marks an agent as unreachable",
@@ -190,11 +190,11 @@ final class RepairMutants {
                         "a brief interruption of streaming marks a standby as unavailable",
                         drawn("replication-broken"),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("cluster.internal.common.MembershipProgress#isOutOfTouch", TRUE)),
+                        alwaysReturn("cluster.internal.common.MembershipProgress#hasStoppedStreaming", TRUE)),
                 stability(
                         "restarted-for-ever",
                         "a primary that fails to start is restarted indefinitely and never replaced",
-                        strike(1, 3, 40, new Fault.ReplicationBroken(Target.ALL))
+                        scripted(1, 3, 40, new Fault.ReplicationBroken(Target.ALL))
                                 .and(4, 4, 34, new Fault.DiskFull(Target.LEADER))
                                 .and(4.2, 5, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.NO_FLAPPING,
@@ -202,19 +202,19 @@ final class RepairMutants {
                 repair(
                         "copy-acts-as-the-member",
                         "an agent starts on a machine that lacks the member's address",
-                        kept("copy-of-the-primary-boots"),
+                        fromCorpus("copy-of-the-primary-boots"),
                         Invariant.ONLY_MEMBERS_ACT,
                         alwaysReturn("agent.identity.Identity#lacksAddress", EMPTY)),
                 repair(
                         "removed-host-starts",
                         "an agent ignores its removal in etcd",
-                        kept("removed-host-returns"),
+                        fromCorpus("removed-host-returns"),
                         Invariant.ONLY_MEMBERS_ACT,
                         alwaysReturn("agent.identity.Identity#removalIn", EMPTY)),
                 repair(
                         "receiver-reconnects-unchecked",
                         "a member of a standby cluster reconnects without a comparison",
-                        kept("reinit-of-a-standby-leader"),
+                        fromCorpus("reinit-of-a-standby-leader"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         alwaysReturn("agent.postgres.ReceiverGate#isOpen", TRUE)),
                 repair(
@@ -222,40 +222,40 @@ final class RepairMutants {
                         "an instance counts as removed before its server has stopped",
                         drawn("calm"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.TaskProgress#isLetGo", TRUE)),
+                        alwaysReturn("cluster.TaskProgress#mayBeRemoved", TRUE)),
                 stability(
                         "last-standby-taken",
                         "a standby is restarted for a parameter change while no other standby is streaming",
-                        kept("parameters-leave-a-standby"),
+                        fromCorpus("parameters-leave-a-standby"),
                         Invariant.NO_OPERATION_STUCK,
                         alwaysReturn("cluster.internal.rollout.RolloutProgress#isEnoughWithout", TRUE)),
                 stability(
                         "absence-untold",
                         "a standby whose host is down is never recorded as unavailable",
-                        strike(1, 2, 30, new Fault.HostCrashed(Target.STANDBY)),
+                        scripted(1, 2, 30, new Fault.HostCrashed(Target.STANDBY)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        alwaysReturn("cluster.internal.common.MembershipProgress#isOutOfTouch", FALSE)),
+                        alwaysReturn("cluster.internal.common.MembershipProgress#hasStoppedStreaming", FALSE)),
                 stability(
                         "gives-way-to-the-absent",
                         "a primary is demoted for a switchover whose candidate has become unavailable",
-                        kept("successor-gone-before-the-leader-stops"),
+                        fromCorpus("successor-gone-before-the-leader-stops"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields("cluster.SwitchoverProgress#onPreparation", "cluster.Streaming#isConfirmedNow", TRUE)),
                 stability(
                         "refusal-repeated",
                         "the same refusal is journaled repeatedly",
-                        strike(1, 10, 32, new Fault.HostCrashed(Target.ALL)),
+                        scripted(1, 10, 32, new Fault.HostCrashed(Target.ALL)),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("cluster.ClusterReactions#isNews", TRUE)));
+                        alwaysReturn("cluster.ClusterReactions#isUnrecorded", TRUE)));
     }
 
     private static Mutant repair(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.REPAIR, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.REPAIR, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 
     private static Mutant stability(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.STABILITY, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.STABILITY, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

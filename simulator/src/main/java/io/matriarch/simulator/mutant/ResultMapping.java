@@ -15,10 +15,10 @@ final class ResultMapping implements CodeTransform {
     private final Mutation.MapResult mutation;
     private final MethodModel method;
     private final Hook hook;
-    private final Frame frame;
+    private final MethodParameters frame;
     private final AtomicInteger changes;
 
-    ResultMapping(Mutation.MapResult mutation, MethodModel method, Hook hook, Frame frame, AtomicInteger changes) {
+    ResultMapping(Mutation.MapResult mutation, MethodModel method, Hook hook, MethodParameters frame, AtomicInteger changes) {
         this.mutation = mutation;
         this.method = method;
         this.hook = hook;

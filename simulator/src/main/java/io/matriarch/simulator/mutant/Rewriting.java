@@ -76,7 +76,7 @@ final class Rewriting {
     private void rewrite(
             Mutation mutation, ClassModel type, MethodBuilder builder, CodeModel code, AtomicInteger changes) {
         var method = code.parent().orElseThrow();
-        var frame = new Frame(type.thisClass().asSymbol(), method);
+        var frame = new MethodParameters(type.thisClass().asSymbol(), method);
         switch (mutation) {
             case Mutation.AlwaysReturn m -> alwaysReturn(m, method, builder, code, changes);
             case Mutation.SkipCall m -> builder.transformCode(code, new CallRewriting.Skipping(m, changes));
@@ -113,7 +113,7 @@ final class Rewriting {
         });
     }
 
-    private Hook hook(Spot spot) {
+    private Hook hook(MethodRef spot) {
         return Hook.find(originals, spot);
     }
 }

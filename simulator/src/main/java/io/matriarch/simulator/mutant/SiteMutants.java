@@ -34,7 +34,7 @@ final class SiteMutants {
                         "a site confirms a refusal without recording it",
                         OperatorCommand.SITE_REFUSAL,
                         Invariant.NO_OPERATION_STUCK,
-                        Mutation.alwaysReturn(SITE + "SiteSteps#refuse", Constants.NO_ONE)),
+                        Mutation.alwaysReturn(SITE + "SiteSteps#refuse", Constants.EMPTY_LIST)),
                 mutant(
                         "site-is-not-fenced",
                         "a site goes on writing after it has seen the other promoted",
@@ -58,15 +58,15 @@ final class SiteMutants {
                                 Constants.EMPTY)),
                 new Mutant(
                         "site-promoted-with-a-late-checkpointer",
-                        Family.PROTOCOL,
+                        MutantFamily.PROTOCOL,
                         "a standby leader is promoted before its checkpointer has turned synchronous replication on",
                         List.of(
                                 Mutation.skipCall(
-                                        "agent.StandbyLeading#pursue", "agent.Acknowledgements#prepareForSiteSwitch"),
+                                        "agent.StandbyLeading#pursue", "agent.SyncStandbyRules#prepareForSiteSwitch"),
                                 Mutation.callYields(
-                                        "agent.Acknowledgements#tell", "java.util.List#contains", Constants.TRUE)),
-                        new Exposure.InQuorumMode(new Exposure.OfSize(
-                                3, Exposure.strike(1, 1, 0, new Fault.Command(OperatorCommand.SITE_SWITCHOVER)))),
+                                        "agent.SyncStandbyRules#apply", "java.util.List#contains", Constants.TRUE)),
+                        new FaultScenario.InQuorumMode(new FaultScenario.OfSize(
+                                3, FaultScenario.scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_SWITCHOVER)))),
                         Invariant.LOSS_WITHIN_RPO,
                         4 * MOST_SEEDS),
                 mutant(
@@ -84,10 +84,10 @@ final class SiteMutants {
             String name, String wrong, OperatorCommand round, Invariant expected, Mutation... mutations) {
         return new Mutant(
                 name,
-                Family.PROTOCOL,
+                MutantFamily.PROTOCOL,
                 wrong,
                 List.of(mutations),
-                new Exposure.OfSize(3, Exposure.strike(1, 1, 0, new Fault.Command(round))),
+                new FaultScenario.OfSize(3, FaultScenario.scripted(1, 1, 0, new Fault.Command(round))),
                 expected,
                 MOST_SEEDS);
     }

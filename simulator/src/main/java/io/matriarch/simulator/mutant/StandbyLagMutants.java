@@ -3,7 +3,7 @@ package io.matriarch.simulator.mutant;
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
 import static io.matriarch.simulator.mutant.Constants.ZERO;
-import static io.matriarch.simulator.mutant.Exposure.kept;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 
@@ -24,7 +24,7 @@ final class StandbyLagMutants {
                         "a standby that streams stays synchronous however far it is behind",
                         "all-standbys-are-slow",
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("cluster.StandbyChoice#lags", FALSE)),
+                        alwaysReturn("cluster.SyncStandbyChoice#lags", FALSE)),
                 mutant(
                         "slow-standby-is-admitted",
                         "a standby becomes synchronous again although it is still behind",
@@ -36,7 +36,7 @@ final class StandbyLagMutants {
                         "the primary goes on alone only after a timeout that grows with pg_rto",
                         "standby-hangs-under-a-long-rto",
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("agent.Acknowledgements#standbysHoldCommits", FALSE)),
+                        alwaysReturn("agent.SyncStandbyRules#standbysHoldCommits", FALSE)),
                 mutant(
                         "flapping-standby-is-admitted-at-once",
                         "a standby is admitted as soon as it has caught up, however often it was dropped",
@@ -54,7 +54,7 @@ final class StandbyLagMutants {
                         "a former set stays in force until the WAL sender of a lost standby has timed out",
                         "primary-lost-after-a-standby",
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("agent.Acknowledgements#needsMoreThanBefore", TRUE)),
+                        alwaysReturn("agent.SyncStandbyRules#needsMoreThanBefore", TRUE)),
                 mutant(
                         "set-is-frozen-in-a-pause",
                         "the synchronous set does not change during pause --hands-off",
@@ -75,10 +75,10 @@ final class StandbyLagMutants {
                         "without an orchestrator, no agent decides that a standby is synchronous again",
                         "standby-returns-unattended",
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.StandbyChoice#isDue", FALSE)));
+                        alwaysReturn("cluster.SyncStandbyChoice#isDue", FALSE)));
     }
 
     private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation mutation) {
-        return new Mutant(name, Family.QUORUM, wrong, List.of(mutation), kept(plan), expected, MOST_SEEDS);
+        return new Mutant(name, MutantFamily.QUORUM, wrong, List.of(mutation), fromCorpus(plan), expected, MOST_SEEDS);
     }
 }

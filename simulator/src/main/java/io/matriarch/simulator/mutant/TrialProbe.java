@@ -1,7 +1,7 @@
 package io.matriarch.simulator.mutant;
 
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.EndlessException;
 import io.matriarch.simulator.trial.TrialRunner;
@@ -74,8 +74,8 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
         private int events;
 
         @Override
-        public void on(long atNanos, Happening happening) {
-            if (happening instanceof Happening.EventPersisted && ++events == MOST_EVENTS) {
+        public void on(long atNanos, TraceEvent traceEvent) {
+            if (traceEvent instanceof TraceEvent.EventPersisted && ++events == MOST_EVENTS) {
                 throw new EndlessException("%d events were journaled".formatted(events));
             }
         }

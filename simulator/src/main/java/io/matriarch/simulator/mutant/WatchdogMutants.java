@@ -2,9 +2,9 @@ package io.matriarch.simulator.mutant;
 
 import static io.matriarch.simulator.mutant.Constants.FALSE;
 import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Exposure.drawn;
-import static io.matriarch.simulator.mutant.Exposure.inQuorumMode;
-import static io.matriarch.simulator.mutant.Exposure.strike;
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutant.Mutation.callYields;
 import static io.matriarch.simulator.mutant.Mutation.mapArgument;
@@ -45,8 +45,8 @@ final class WatchdogMutants {
     }
 
     private static List<Mutant> ofFreezing() {
-        var shortAbsence = strike(2, 5, 14, new Fault.AgentBroken(Target.LEADER));
-        var outOfReach = strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
+        var shortAbsence = scripted(2, 5, 14, new Fault.AgentBroken(Target.LEADER));
+        var outOfReach = scripted(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
                 .and(2, 2, 42, new Fault.AgentFrozen(Target.LEADER));
         return List.of(
                 mutant(
@@ -76,7 +76,7 @@ final class WatchdogMutants {
                 mutant(
                         "killed-in-a-pause",
                         "a frozen primary is killed although its cluster is paused",
-                        strike(1, 1, 55, new Fault.Pause()).and(5, 5, 39, new Fault.AgentBroken(Target.LEADER)),
+                        scripted(1, 1, 55, new Fault.Pause()).and(5, 5, 39, new Fault.AgentBroken(Target.LEADER)),
                         HARM,
                         callYields(DEADLINE + "longestFreeze", "protocol.agent.AgentConfig#paused", Constants.EMPTY)),
                 mutant(
@@ -85,7 +85,7 @@ final class WatchdogMutants {
                         outOfReach.and(14, 24, 1, new Fault.PostmasterHung(Target.ALL)),
                         UNFENCED,
                         mapArgument(
-                                "simulator.world.node.VirtualDeadman#serverContinued",
+                                "simulator.world.node.VirtualWatchdog#serverContinued",
                                 RULE + "at",
                                 2,
                                 "simulator.mutant.LeaseHooks#unnoticed")),
@@ -94,7 +94,7 @@ final class WatchdogMutants {
                         "a new agent thaws a primary for its grace period, without asking etcd",
                         shortAbsence
                                 .and(1, 1, 30, new Fault.CutFromEtcd(Target.LEADER))
-                                .whileOneIsNotHeard(),
+                                .withoutFailsafe(),
                         UNFENCED,
                         mapArgument(
                                 "simulator.world.node.VirtualAgent#begin",
@@ -108,30 +108,30 @@ final class WatchdogMutants {
                 mutant(
                         "thawed-without-the-lease",
                         "a primary is thawed before its agent has its epoch again",
-                        strike(2, 2, 25, new Fault.NodeCutOff(Target.LEADER)),
+                        scripted(2, 2, 25, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.NO_FLAPPING,
-                        callYields(DEADLINE + "mayThaw", "agent.Turn#hasAuthorityFor", TRUE)),
+                        callYields(DEADLINE + "mayThaw", "agent.StepContext#mayWriteIn", TRUE)),
                 mutant(
                         "thawed-without-the-other-site",
                         "a primary is thawed before the other site has been asked",
-                        new Exposure.OfSize(3, strike(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER))),
+                        new FaultScenario.OfSize(3, scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER))),
                         Invariant.ONE_WRITABLE_SITE,
                         alwaysReturn("agent.SiteLink#allowsThaw", TRUE)),
                 mutant(
                         "thawed-by-an-emptied-etcd",
                         "an etcd that has lost its keys takes a frozen primary for one that still runs",
-                        strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
+                        scripted(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(2, 2, 20, new Fault.NodeCutOff(Target.LEADER))
                                 .and(19, 19, 20, new Fault.CutFromEtcd(Target.LEADER))
                                 .and(20, 20, 0, new Fault.KeysDeleted()),
                         UNFENCED,
                         alwaysReturn(DEADLINE + "isUnproven", FALSE),
                         callYields(
-                                "agent.LeaseKeeping#leastRecorded", "protocol.agent.PostgresReport#isWritable", TRUE)));
+                                "agent.LeaseRules#leastRecorded", "protocol.agent.PostgresReport#isWritable", TRUE)));
     }
 
     private static List<Mutant> ofWaivers() {
-        var allStall = inQuorumMode(strike(5, 5, 10, new Fault.AgentFrozen(Target.ALL))
+        var allStall = inQuorumMode(scripted(5, 5, 10, new Fault.AgentFrozen(Target.ALL))
                 .and(5, 5, 39, new Fault.OrchestratorsDown())
                 .and(5, 5, 54, new Fault.EtcdFrozen()));
         return List.of(
@@ -146,7 +146,7 @@ final class WatchdogMutants {
                         "an agent that wakes freezes its primary before it has tried a heartbeat write",
                         allStall,
                         HARM,
-                        skipCall("agent.Singing#discardPause", DEADLINE + "agentWoke")),
+                        skipCall("agent.Heartbeat#discardPause", DEADLINE + "agentWoke")),
                 mutant(
                         "waived-with-the-empty-set",
                         "the watchdog process rests while the empty set is in force",
@@ -156,10 +156,10 @@ final class WatchdogMutants {
                 mutant(
                         "empty-set-before-the-deadline",
                         "the empty set is recorded before the watchdog process is armed",
-                        inQuorumMode(strike(5, 5, 0, new Fault.DeadmanKilled(Target.LEADER))
+                        inQuorumMode(scripted(5, 5, 0, new Fault.DeadmanKilled(Target.LEADER))
                                 .and(5, 5.1, 10, new Fault.DurabilityChanged())),
                         UNFENCED,
-                        callYields("agent.Acknowledgements#pursue", DEADLINE + "isBeingArmed", FALSE)));
+                        callYields("agent.SyncStandbyRules#pursue", DEADLINE + "isBeingArmed", FALSE)));
     }
 
     private static List<Mutant> ofWaiverLimits() {
@@ -169,16 +169,16 @@ final class WatchdogMutants {
                 mutant(
                         "only-member-has-a-deadline",
                         "the only member does not outlive its agent",
-                        new Exposure.OfSize(
+                        new FaultScenario.OfSize(
                                 2,
-                                strike(1, 1, 0, new Fault.Command(OperatorCommand.REMOVE_INSTANCE))
+                                scripted(1, 1, 0, new Fault.Command(OperatorCommand.REMOVE_INSTANCE))
                                         .and(8, 8, 36, new Fault.AgentBroken(Target.LEADER))),
                         HARM,
                         alwaysReturn(permission, Constants.EMPTY)),
                 mutant(
                         "waived-beside-a-candidate",
                         "a primary runs as the only member although another can be promoted",
-                        strike(2, 5, 14, new Fault.AgentBroken(Target.LEADER)),
+                        scripted(2, 5, 14, new Fault.AgentBroken(Target.LEADER)),
                         UNFENCED,
                         callYields(permission, "java.util.SortedMap#size", new Constant.Whole(1)),
                         callYields(DEADLINE + "waiver", "java.util.stream.Stream#allMatch", TRUE),
@@ -186,21 +186,21 @@ final class WatchdogMutants {
                 mutant(
                         "waived-in-a-pair-of-sites",
                         "a primary has no deadline although the other site can be promoted",
-                        inQuorumMode(new Exposure.OfSize(
-                                3, strike(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER)))),
+                        inQuorumMode(new FaultScenario.OfSize(
+                                3, scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER)))),
                         UNFENCED,
                         callYields(permission, hasTwoSites, FALSE),
                         callYields(DEADLINE + "waiver", hasTwoSites, FALSE)),
                 mutant(
                         "waived-in-an-adoption",
                         "a primary has no deadline although a Patroni can replace it",
-                        inQuorumMode(strike(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
+                        inQuorumMode(scripted(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
                         UNFENCED,
                         callYields(permission, "protocol.cluster.ClusterState#handover", Constants.EMPTY)),
                 mutant(
                         "waived-in-a-release",
                         "a primary keeps its waiver while its cluster is released to Patroni",
-                        Exposure.kept("release-ends-the-waiver"),
+                        FaultScenario.fromCorpus("release-ends-the-waiver"),
                         UNFENCED,
                         Mutation.replaceCall(
                                 permission,
@@ -209,7 +209,7 @@ final class WatchdogMutants {
                 mutant(
                         "waiver-trusted-by-an-emptied-etcd",
                         "an etcd that has lost its keys trusts a replaced primary because it still runs",
-                        inQuorumMode(strike(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
+                        inQuorumMode(scripted(1, 1, 43, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(2, 2, 30, new Fault.AgentFrozen(Target.LEADER))
                                 .and(31.95, 31.95, 0, new Fault.KeysDeleted())),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
@@ -221,19 +221,19 @@ final class WatchdogMutants {
                 mutant(
                         "later-key-before-the-deadline",
                         "a primary with a waiver acquires a later epoch before the watchdog process is armed",
-                        Exposure.kept("later-epoch-waits-for-the-watchdog"),
+                        FaultScenario.fromCorpus("later-epoch-waits-for-the-watchdog"),
                         UNFENCED,
-                        callYields("agent.LeaseKeeping#ask", DEADLINE + "isBeingArmed", FALSE)),
+                        callYields("agent.LeaseRules#acquire", DEADLINE + "isBeingArmed", FALSE)),
                 mutant(
                         "old-epoch-recorded-without-standbys",
                         "a primary whose standbys were detached records its epoch in an emptied etcd",
-                        Exposure.kept("etcd-emptied-right-after-a-quorum-failover"),
+                        FaultScenario.fromCorpus("etcd-emptied-right-after-a-quorum-failover"),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        callYields("agent.LeaseKeeping#forgotten", "agent.Singing#awaitsStandbys", FALSE)),
+                        callYields("agent.LeaseRules#forgotten", "agent.Heartbeat#awaitsStandbys", FALSE)),
                 mutant(
                         "frozen-through-a-later-epoch",
                         "a frozen primary is not killed when its agent accepts a later epoch",
-                        Exposure.kept("frozen-primary-hears-of-a-later-epoch"),
+                        FaultScenario.fromCorpus("frozen-primary-hears-of-a-later-epoch"),
                         UNFENCED,
                         callYields(DEADLINE + "mayFreeze", "java.util.Optional#isPresent", TRUE),
                         callYields(DEADLINE + "mayFreeze", "java.util.Optional#equals", TRUE)));
@@ -244,46 +244,46 @@ final class WatchdogMutants {
                 mutant(
                         "isolated-primary-runs-on",
                         "an isolated primary runs until its write deadline",
-                        Exposure.kept("isolated-primary-freezes-first"),
+                        FaultScenario.fromCorpus("isolated-primary-freezes-first"),
                         EARLY,
                         alwaysReturn(ISOLATION + "isIsolatedFor", FALSE)),
                 mutant(
                         "members-not-heard",
                         "a primary that members answer is frozen early",
-                        Exposure.kept("primary-reaches-only-members"),
+                        FaultScenario.fromCorpus("primary-reaches-only-members"),
                         EARLY,
                         skipCall(ISOLATION + "probed", ISOLATION + "reachedAt")),
                 mutant(
                         "etcd-not-heard",
                         "a primary that etcd answers is frozen early",
-                        Exposure.kept("primary-reaches-only-etcd"),
+                        FaultScenario.fromCorpus("primary-reaches-only-etcd"),
                         EARLY,
-                        skipCall("agent.LeaseKeeping#answered", ISOLATION + "etcdAnswered")),
+                        skipCall("agent.LeaseRules#answered", ISOLATION + "etcdAnswered")),
                 mutant(
                         "orchestrator-not-asked",
                         "a primary that an orchestrator would answer is frozen early",
-                        Exposure.kept("primary-reaches-only-the-orchestrator"),
+                        FaultScenario.fromCorpus("primary-reaches-only-the-orchestrator"),
                         EARLY,
                         skipCall(ISOLATION + "probe", ISOLATION + "askOrchestrators")),
                 mutant(
                         "frozen-early-in-a-pause",
                         "the primary of a paused cluster is frozen early",
-                        Exposure.kept("isolated-primary-in-a-pause"),
+                        FaultScenario.fromCorpus("isolated-primary-in-a-pause"),
                         EARLY,
                         alwaysReturn(ISOLATION + "isReplaceable", TRUE)),
                 mutant(
                         "frozen-early-while-alone",
                         "a primary that commits alone is frozen early",
-                        Exposure.kept("isolated-primary-that-commits-alone"),
+                        FaultScenario.fromCorpus("isolated-primary-that-commits-alone"),
                         EARLY,
                         alwaysReturn(ISOLATION + "waitsForStandbys", TRUE)),
                 mutant(
                         "own-stall-taken-for-isolation",
                         "an agent that wakes freezes its primary by the probes from before its stall",
-                        Exposure.kept("agent-stalls-during-a-blip"),
+                        FaultScenario.fromCorpus("agent-stalls-during-a-blip"),
                         EARLY,
-                        callYields(ISOLATION + "hasFailedToReachMembers", "agent.Turn#hasCome", FALSE),
-                        skipCall("agent.Singing#discardPause", DEADLINE + "agentWoke")));
+                        callYields(ISOLATION + "hasFailedToReachMembers", "agent.StepContext#hasCome", FALSE),
+                        skipCall("agent.Heartbeat#discardPause", DEADLINE + "agentWoke")));
     }
 
     private static List<Mutant> ofBlips() {
@@ -291,61 +291,61 @@ final class WatchdogMutants {
                 mutant(
                         "not-thawed-by-members",
                         "an early freeze outlasts a blip until an old connection recovers",
-                        Exposure.kept("isolation-as-long-as-the-delay"),
+                        FaultScenario.fromCorpus("isolation-as-long-as-the-delay"),
                         EARLY,
                         alwaysReturn(ISOLATION + "isConfirmedByMembers", FALSE)),
                 mutant(
                         "thawed-by-a-later-epoch",
                         "a member that follows the successor thaws the old primary",
-                        Exposure.kept("isolated-primary-reaches-its-successor"),
+                        FaultScenario.fromCorpus("isolated-primary-reaches-its-successor"),
                         EARLY,
                         alwaysReturn(ISOLATION + "isConfirmedByMembers", TRUE)),
                 mutant(
                         "thawed-by-an-outdated-member",
                         "a member that has missed the failover thaws the old primary",
-                        Exposure.kept("isolated-primary-reaches-an-outdated-member"),
+                        FaultScenario.fromCorpus("isolated-primary-reaches-an-outdated-member"),
                         EARLY,
-                        alwaysReturn(ISOLATION + "hasHeardOfLaterEpoch", FALSE)),
+                        alwaysReturn(ISOLATION + "knowsLaterEpoch", FALSE)),
                 mutant(
                         "frozen-early-through-a-later-epoch",
                         "a primary that was frozen early is not killed when its agent accepts a later epoch",
-                        Exposure.kept("isolated-primary-hears-of-its-successor"),
+                        FaultScenario.fromCorpus("isolated-primary-hears-of-its-successor"),
                         UNFENCED,
                         alwaysReturn(DEADLINE + "endsWhileFrozenEarly", FALSE)),
                 mutant(
                         "early-freeze-without-an-end",
                         "an early freeze lasts until an agent ends it",
-                        Exposure.kept("agent-lost-during-an-early-freeze"),
+                        FaultScenario.fromCorpus("agent-lost-during-an-early-freeze"),
                         EARLY,
                         alwaysReturn(ISOLATION + "latestEnd", new Constant.Whole(Long.MAX_VALUE))),
                 mutant(
                         "delay-counted-from-the-last-report",
                         "an isolation within the failover delay causes a failover",
-                        Exposure.kept("isolation-as-long-as-the-delay"),
+                        FaultScenario.fromCorpus("isolation-as-long-as-the-delay"),
                         EARLY,
                         alwaysReturn(DELAY + "isCutOffForLessThanTheDelay", FALSE)),
                 mutant(
                         "delay-used-up-before-the-isolation",
                         "the failover delay runs while the standbys still hear the primary",
-                        Exposure.kept("isolated-after-losing-the-orchestrator"),
+                        FaultScenario.fromCorpus("isolated-after-losing-the-orchestrator"),
                         EARLY,
                         alwaysReturn(DELAY + "hasSentWalAfter", FALSE)),
                 mutant(
                         "delay-counted-from-the-last-wal",
                         "an idle primary that the orchestrator has lost is replaced after an isolation within the delay",
-                        Exposure.kept("idle-primary-has-a-blip-after-losing-the-orchestrator"),
+                        FaultScenario.fromCorpus("idle-primary-has-a-blip-after-losing-the-orchestrator"),
                         EARLY,
                         callYields(DELAY + "idleTime", "java.util.Optional#isPresent", TRUE)),
                 mutant(
                         "return-noticed-late",
                         "standbys pause between their probes of a primary that is waited for",
-                        Exposure.kept("isolation-as-long-as-the-delay"),
+                        FaultScenario.fromCorpus("isolation-as-long-as-the-delay"),
                         EARLY,
                         alwaysReturn("agent.PrimaryProbe#awaitsReturn", FALSE)));
     }
 
     private static Mutant mutant(
-            String name, String wrong, Exposure exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, Family.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+            String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
+        return new Mutant(name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

@@ -104,7 +104,7 @@ public final class Comparison {
             return "alike";
         }
         var which = real.median() > simulated.median() ? "real" : "simulated";
-        var often = "%s is %s times as long".formatted(which, Words.rate((double) more / less));
-        return real.trials() < ENOUGH ? often + ", of %s only".formatted(Words.counted(real.trials(), "trial")) : often;
+        var often = "%s is %s times as long".formatted(which, Units.rate((double) more / less));
+        return real.trials() < ENOUGH ? often + ", of %s only".formatted(Units.counted(real.trials(), "trial")) : often;
     }
 }

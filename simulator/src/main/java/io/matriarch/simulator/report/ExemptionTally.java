@@ -33,8 +33,8 @@ final class ExemptionTally {
         var needed = new HashSet<Key>();
         result.coverage().forEach((branch, times) -> {
             if (branch.startsWith(TrialResult.EXCUSED)) {
-                var excuse = Report.Excuse.of(branch.substring(TrialResult.EXCUSED.length()), times, 1);
-                var key = new Key(excuse.invariant(), excuse.reason());
+                var exemption = Report.ExemptedInvariant.of(branch.substring(TrialResult.EXCUSED.length()), times, 1);
+                var key = new Key(exemption.invariant(), exemption.reason());
                 count(key).times += times;
                 needed.add(key);
             }

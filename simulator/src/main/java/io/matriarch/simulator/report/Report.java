@@ -36,7 +36,7 @@ public record Report(
         List<FaultRow> faults,
         List<WorstSeed> worst,
         List<Exclusion> exclusions,
-        List<Excuse> excuses,
+        List<ExemptedInvariant> excuses,
         Coverage coverage,
         List<MutantRow> mutants,
         Optional<Determinism> determinism,
@@ -256,12 +256,12 @@ public record Report(
      *
      * @param trials in which that happened
      */
-    public record Excuse(int invariant, String reason, long times, long trials) {
+    public record ExemptedInvariant(int invariant, String reason, long times, long trials) {
 
         /** From the invariant's number and the reason, with a space between. */
-        static Excuse of(String numberAndReason, long times, long trials) {
+        static ExemptedInvariant of(String numberAndReason, long times, long trials) {
             var space = numberAndReason.indexOf(' ');
-            return new Excuse(
+            return new ExemptedInvariant(
                     Integer.parseInt(numberAndReason.substring(0, space)),
                     numberAndReason.substring(space + 1),
                     times,

@@ -27,7 +27,7 @@ public final class SummaryText {
         report.needlessFailovers().ifPresent(needless -> lines.add(journal(needless)));
         violations(report, lines);
         exclusions(report, lines);
-        lines.addAll(admitted(report));
+        lines.addAll(exemptionLines(report));
         lines.add("");
         lines.add(word(report) + " " + report.verdict());
         return lines;
@@ -51,7 +51,7 @@ public final class SummaryText {
         lines.add(row("  promote", rto.parts().promote(), true));
         lines.add(row("  route", rto.parts().route(), true));
         lines.add(row("RPO", report.rpo().allPerOutage(), false) + "   with data loss: "
-                + Words.counted(report.rpo().allLosses(), "time"));
+                + Units.counted(report.rpo().allLosses(), "time"));
         lines.add("");
     }
 
@@ -59,21 +59,21 @@ public final class SummaryText {
         var run = report.run();
         return "%s of profile %s, seeds %s, on a real cluster in %s"
                 .formatted(
-                        Words.counted(run.trials(), "trial"),
+                        Units.counted(run.trials(), "trial"),
                         run.profile(),
                         run.seeds(),
-                        Words.millis(Math.round(run.wallSeconds() * 1e3)));
+                        Units.millis(Math.round(run.wallSeconds() * 1e3)));
     }
 
     private static String simulated(Report report) {
         var run = report.run();
         return "%s of profile %s, seeds %s, %s virtual hours in %s; calibration %s"
                 .formatted(
-                        Words.counted(run.trials(), "trial"),
+                        Units.counted(run.trials(), "trial"),
                         run.profile(),
                         run.seeds(),
-                        Words.rate(run.virtualHours()),
-                        Words.millis(Math.round(run.wallSeconds() * 1e3)),
+                        Units.rate(run.virtualHours()),
+                        Units.millis(Math.round(run.wallSeconds() * 1e3)),
                         report.settings().calibrationName());
     }
 
@@ -90,7 +90,7 @@ public final class SummaryText {
     }
 
     private static String shown(long value, boolean isTime) {
-        return isTime ? Words.millis(value) : Words.bytes(value);
+        return isTime ? Units.millis(value) : Units.bytes(value);
     }
 
     private static void mutants(Report report, List<String> lines) {
@@ -129,9 +129,9 @@ public final class SummaryText {
     private static String side(Report.Side side) {
         return "%s (%s to %s, %d)"
                 .formatted(
-                        Words.millis(side.median()),
-                        Words.millis(side.least()),
-                        Words.millis(side.most()),
+                        Units.millis(side.median()),
+                        Units.millis(side.least()),
+                        Units.millis(side.most()),
                         side.trials());
     }
 
@@ -162,7 +162,7 @@ public final class SummaryText {
                             row.kind(),
                             row.invariant(),
                             row.sentence(),
-                            Words.counted(row.trials(), "trial"),
+                            Units.counted(row.trials(), "trial"),
                             row.seeds().stream()
                                     .limit(SEEDS_SHOWN)
                                     .map(String::valueOf)
@@ -178,15 +178,15 @@ public final class SummaryText {
 
     private static String journal(Report.NeedlessFailovers needless) {
         return "        journal events without a failure: %s, at most %s in one trial"
-                .formatted(Words.count(needless.journalEvents()), Words.count(needless.mostJournalEvents()));
+                .formatted(Units.count(needless.journalEvents()), Units.count(needless.mostJournalEvents()));
     }
 
     /** The exemptions that trials needed, known bugs apart from limits of the design; no line when there were none. */
-    public static List<String> admitted(Report report) {
+    public static List<String> exemptionLines(Report report) {
         return exemptions(report.exemptions());
     }
 
-    /** As {@link #admitted}, of trials without a report. */
+    /** As {@link #exemptionLines}, of trials without a report. */
     public static List<String> exemptions(Report.Exemptions needed) {
         var lines = new ArrayList<String>();
         exemptions("known bugs", needed.knownBugs(), lines);
@@ -203,8 +203,8 @@ public final class SummaryText {
                     .formatted(
                             row.invariant(),
                             row.reason(),
-                            Words.counted(row.trials(), "trial"),
-                            row.mostLostBytes() == 0 ? "" : ", lost up to " + Words.bytes(row.mostLostBytes())));
+                            Units.counted(row.trials(), "trial"),
+                            row.mostLostBytes() == 0 ? "" : ", lost up to " + Units.bytes(row.mostLostBytes())));
         }
     }
 
@@ -213,13 +213,13 @@ public final class SummaryText {
                 .filter(row -> row.reason().startsWith(Outages.ONE_HOST_LOST))
                 .forEach(row -> lines.add("       %s: at most %s in %s"
                         .formatted(
-                                row.reason(), Words.millis(row.longestMs()), Words.counted(row.outages(), "outage"))));
+                                row.reason(), Units.millis(row.longestMs()), Units.counted(row.outages(), "outage"))));
         var outages = report.exclusions().stream()
                 .mapToLong(Report.Exclusion::outages)
                 .sum();
         if (outages > 0) {
             lines.add("        excluded: %s that pg_rto does not apply to; see the report for the reasons"
-                    .formatted(Words.counted(outages, "outage")));
+                    .formatted(Units.counted(outages, "outage")));
         }
     }
 }

@@ -254,9 +254,9 @@ public final class Tally {
                 .toList();
     }
 
-    synchronized List<Report.Excuse> excuses() {
+    synchronized List<Report.ExemptedInvariant> excuses() {
         return excused.entrySet().stream()
-                .map(entry -> Report.Excuse.of(entry.getKey(), entry.getValue()[0], entry.getValue()[1]))
+                .map(entry -> Report.ExemptedInvariant.of(entry.getKey(), entry.getValue()[0], entry.getValue()[1]))
                 .toList();
     }
 

@@ -34,9 +34,9 @@ final class Verdict {
     }
 
     private String howItEnded(Tally tally, List<Report.Figure> figures) {
-        var trials = "%s of profile %s".formatted(Words.counted(tally.trials(), "trial"), facts.profile());
+        var trials = "%s of profile %s".formatted(Units.counted(tally.trials(), "trial"), facts.profile());
         if (facts.interrupted()) {
-            trials += " (stopped before all %s were run)".formatted(Words.count(facts.requested()));
+            trials += " (stopped before all %s were run)".formatted(Units.count(facts.requested()));
         }
         var rows = tally.violationRows();
         if (!rows.isEmpty()) {
@@ -46,7 +46,7 @@ final class Verdict {
             return "%s: an invariant was violated in %s of %s, first in seed %d: %s."
                     .formatted(
                             capitals(outcome),
-                            Words.count(tally.violated()),
+                            Units.count(tally.violated()),
                             trials,
                             gravest.seeds().getFirst(),
                             gravest.sentence());
@@ -72,7 +72,7 @@ final class Verdict {
         return bugs + limits == 0
                 ? "No invariant was violated in %s.".formatted(trials)
                 : "No invariant was violated in %s except under exemptions: known bugs in %s, limits of the design in %s."
-                        .formatted(trials, Words.counted(bugs, "trial"), Words.counted(limits, "trial"));
+                        .formatted(trials, Units.counted(bugs, "trial"), Units.counted(limits, "trial"));
     }
 
     private static Invariant.Kind kind(Report.ViolationRow row) {
@@ -97,9 +97,9 @@ final class Verdict {
         return List.of(
                 "With these settings RTO p99 is %s, worst %s; pg_rto %s %s."
                         .formatted(
-                                Words.millis(rto.p99()),
-                                Words.millis(rto.max()),
-                                Words.millis(settings.pgRtoMs()),
+                                Units.millis(rto.p99()),
+                                Units.millis(rto.max()),
+                                Units.millis(settings.pgRtoMs()),
                                 margin(settings.pgRtoMs() - rto.max(), true)),
                 loss(rpo));
     }
@@ -111,16 +111,16 @@ final class Verdict {
         var exempt = left < 0 && rpo.perOutage().max() <= settings.pgRpoBytes();
         return "RPO p99 is %s, worst %s; pg_rpo %s %s."
                 .formatted(
-                        Words.bytes(all.p99()),
-                        Words.bytes(all.max()),
-                        Words.bytes(settings.pgRpoBytes()),
+                        Units.bytes(all.p99()),
+                        Units.bytes(all.max()),
+                        Units.bytes(settings.pgRpoBytes()),
                         exempt
-                                ? "is exceeded by %s under an exemption".formatted(Words.bytes(-left))
+                                ? "is exceeded by %s under an exemption".formatted(Units.bytes(-left))
                                 : margin(left, false));
     }
 
     private static String margin(long left, boolean isTime) {
-        var amount = isTime ? Words.millis(Math.abs(left)) : Words.bytes(Math.abs(left));
+        var amount = isTime ? Units.millis(Math.abs(left)) : Units.bytes(Math.abs(left));
         return left >= 0 ? "is met with a margin of " + amount : "is missed by " + amount;
     }
 
@@ -141,12 +141,12 @@ final class Verdict {
 
     static String ofDeterminism(Report.Determinism determinism) {
         return determinism.mismatches() == 0
-                ? "%s gave identical traces in two JVMs.".formatted(Words.counted(determinism.seeds(), "seed"))
+                ? "%s gave identical traces in two JVMs.".formatted(Units.counted(determinism.seeds(), "seed"))
                 : "%s: %s of %s differ in another JVM, first seed %s."
                         .formatted(
                                 capitals(Outcome.NOT_DETERMINISTIC),
-                                Words.count(determinism.mismatches()),
-                                Words.counted(determinism.seeds(), "seed"),
+                                Units.count(determinism.mismatches()),
+                                Units.counted(determinism.seeds(), "seed"),
                                 Optional.of(determinism.differing())
                                         .filter(seeds -> !seeds.isEmpty())
                                         .map(seeds -> seeds.getFirst().toString())

@@ -61,20 +61,20 @@ final class WorstSeeds {
                             violation.invariant().sentence(),
                             violation.what());
         }
-        var loss = lost == 0 ? "" : "; lost " + Words.bytes(lost);
+        var loss = lost == 0 ? "" : "; lost " + Units.bytes(lost);
         return longest.map(outage -> outage(outage) + loss)
-                .orElse("lost %s without an outage in scope".formatted(Words.bytes(lost)));
+                .orElse("lost %s without an outage in scope".formatted(Units.bytes(lost)));
     }
 
     private static String outage(Outage outage) {
         return "write outage of %s after %s: detect %s, fence or lease %s, promote %s, route %s"
                 .formatted(
-                        Words.millis(OutageSample.millis(outage.total())),
+                        Units.millis(OutageSample.millis(outage.total())),
                         outage.cause(),
-                        Words.millis(OutageSample.millis(outage.detect())),
-                        Words.millis(OutageSample.millis(outage.fence())),
-                        Words.millis(OutageSample.millis(outage.promote())),
-                        Words.millis(OutageSample.millis(outage.route())));
+                        Units.millis(OutageSample.millis(outage.detect())),
+                        Units.millis(OutageSample.millis(outage.fence())),
+                        Units.millis(OutageSample.millis(outage.promote())),
+                        Units.millis(OutageSample.millis(outage.route())));
     }
 
     /** The kinds of faults in the plan, each once. */

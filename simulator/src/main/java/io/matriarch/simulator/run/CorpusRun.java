@@ -6,18 +6,18 @@ import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.List;
 
 /** Runs the regression plans, all of which have to pass. */
 public final class CorpusRun {
 
-    private final Laboratory laboratory;
-    private final Setup setup;
+    private final TrialEnvironment environment;
+    private final RunOptions setup;
     private final Console console;
 
-    public CorpusRun(Laboratory laboratory, Setup setup, Console console) {
-        this.laboratory = laboratory;
+    public CorpusRun(TrialEnvironment environment, RunOptions setup, Console console) {
+        this.environment = environment;
         this.setup = setup;
         this.console = console;
     }
@@ -28,7 +28,7 @@ public final class CorpusRun {
         var exitCode = run(tally);
         var needed = new ExemptionBudget();
         needed.add("regressions", tally);
-        var exceeded = laboratory
+        var exceeded = environment
                 .budget()
                 .filter(_ -> setup.config().isEmpty())
                 .map(budget -> budget.exceededBy(needed))
@@ -40,9 +40,9 @@ public final class CorpusRun {
     /** The same without the budget, summed up in {@code tally}. */
     int run(Tally tally) {
         var outcome = Outcome.PASSED;
-        var plans = laboratory.corpus().get();
+        var plans = environment.corpus().get();
         var failed = 0;
-        try (var runner = laboratory.runners().get()) {
+        try (var runner = environment.runners().get()) {
             for (var plan : plans) {
                 var settings = setup.set().of(plan);
                 var result = runner.run(settings, plan.plan(), plan.seed().orElse(1), Precision.MOMENTS);
@@ -54,7 +54,7 @@ public final class CorpusRun {
         }
         SummaryText.exemptions(tally.exemptions()).forEach(console::say);
         console.say("%s: %s, %d failed"
-                .formatted(outcome == Outcome.PASSED ? "PASS" : "FAIL", Words.counted(plans.size(), "plan"), failed));
+                .formatted(outcome == Outcome.PASSED ? "PASS" : "FAIL", Units.counted(plans.size(), "plan"), failed));
         return outcome.exitCode();
     }
 

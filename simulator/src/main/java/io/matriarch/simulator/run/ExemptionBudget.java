@@ -3,7 +3,7 @@ package io.matriarch.simulator.run;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.protocol.Require;
 import io.matriarch.simulator.report.Tally;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +85,7 @@ public final class ExemptionBudget {
                                 key.part(),
                                 key.invariant(),
                                 key.reason(),
-                                Words.counted(needed, "trial"),
+                                Units.counted(needed, "trial"),
                                 allowed == 0 ? "not in the budget" : "the budget is " + allowed));
             }
         });

@@ -10,7 +10,7 @@ public final class Failures {
     private Failures() {}
 
     /** The message and the stack trace. */
-    public static String said(Exception failure) {
+    public static String describe(Exception failure) {
         var cause = failure.getCause();
         var trace = new StringWriter();
         (failure instanceof TrialFailure && cause != null ? cause : failure)

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs every general profile for its share of a time budget. Only a run that reaches its end writes {@code summary.txt}. */
-record FreshSeeds(Laboratory laboratory, Setup setup, Console console) {
+record FreshSeeds(TrialEnvironment laboratory, RunOptions setup, Console console) {
 
     /** These families find about three quarters of the bugs, and their weight gives them about two thirds of the time. */
     private static final List<String> PRODUCTIVE = List.of("operator", "operations", "hand-over");

@@ -3,7 +3,7 @@ package io.matriarch.simulator.run;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.Tally;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import io.matriarch.simulator.trial.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,19 +61,19 @@ public final class Gate {
 
     private record Part(String profile, Seeds seeds) {}
 
-    private final Laboratory laboratory;
-    private final Setup setup;
+    private final TrialEnvironment environment;
+    private final RunOptions setup;
     private final Console console;
 
-    public Gate(Laboratory laboratory, Setup setup, Console console) {
-        this.laboratory = laboratory;
+    public Gate(TrialEnvironment environment, RunOptions setup, Console console) {
+        this.environment = environment;
         this.setup = setup;
         this.console = console;
     }
 
     /** Runs all of it, also when a part fails; the worst counts. */
     public int run() throws IOException {
-        var began = laboratory.wall().nanos();
+        var began = environment.wall().nanos();
         var worst = 0;
         var needed = new ExemptionBudget();
         var complete = true;
@@ -81,27 +81,27 @@ public final class Gate {
             var own = setup.with(Profile.named(part.profile())).inside(part.profile());
             console.say("== %s, seeds %s".formatted(part.profile(), part.seeds()));
             var tally = new Tally();
-            worst = worse(worst, new SeedRun(laboratory, own, console).run(part.seeds(), tally));
+            worst = worse(worst, new SeedRun(environment, own, console).run(part.seeds(), tally));
             needed.add(part.profile(), tally);
             complete &= tally.trials() == part.seeds().count();
             console.say("");
         }
         console.say("== regressions");
         var regressions = new Tally();
-        worst = worse(worst, new CorpusRun(laboratory, setup, console).run(regressions));
+        worst = worse(worst, new CorpusRun(environment, setup, console).run(regressions));
         needed.add("regressions", regressions);
-        if (complete && setup.config().isEmpty() && laboratory.budget().isPresent()) {
-            worst = worse(worst, compare(laboratory.budget().get(), needed).exitCode());
+        if (complete && setup.config().isEmpty() && environment.budget().isPresent()) {
+            worst = worse(worst, compare(environment.budget().get(), needed).exitCode());
         }
-        var took = Duration.ofNanos(laboratory.wall().nanos() - began);
+        var took = Duration.ofNanos(environment.wall().nanos() - began);
         console.say("gate: %s with faults, %s of busy clusters and %s without an orchestrator in %s%s"
                 .formatted(
-                        Words.counted(seeds(PARTS), "seed"),
-                        Words.count(seeds(BUSY)),
-                        Words.count(seeds(UNATTENDED)),
-                        Words.millis(took.toMillis()),
+                        Units.counted(seeds(PARTS), "seed"),
+                        Units.count(seeds(BUSY)),
+                        Units.count(seeds(UNATTENDED)),
+                        Units.millis(took.toMillis()),
                         took.compareTo(MOST) > 0
-                                ? ", longer than the %s it should take".formatted(Words.millis(MOST.toMillis()))
+                                ? ", longer than the %s it should take".formatted(Units.millis(MOST.toMillis()))
                                 : ""));
         return worst;
     }
@@ -119,7 +119,7 @@ public final class Gate {
         console.say(
                 exceeded.isEmpty()
                         ? "PASS: no exemption is new or has grown"
-                        : "FAIL: %s over the budget".formatted(Words.counted(exceeded.size(), "exemption")));
+                        : "FAIL: %s over the budget".formatted(Units.counted(exceeded.size(), "exemption")));
         if (setup.out().isPresent()) {
             var file = Files.writeString(setup.out().get().resolve(ExemptionBudget.FILE), needed.text());
             if (!needed.text().equals(budget.text())) {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Interruption implements AutoCloseable {
 
-    private static final Duration LAST_WORDS = Duration.ofSeconds(20);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(20);
 
     private final CountDownLatch done = new CountDownLatch(1);
     private final Thread hook;
@@ -30,7 +30,7 @@ final class Interruption implements AutoCloseable {
 
     private void awaitTheEnd() {
         try {
-            if (!done.await(LAST_WORDS.toSeconds(), TimeUnit.SECONDS)) {
+            if (!done.await(REPORT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 System.err.println("matriarch: stopped without a report");
             }
         } catch (InterruptedException ending) {

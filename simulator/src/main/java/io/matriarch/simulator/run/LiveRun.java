@@ -3,23 +3,23 @@ package io.matriarch.simulator.run;
 import io.matriarch.failover.Timings;
 import io.matriarch.installation.Account;
 import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.lab.Lab;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.live.Feasibility;
 import io.matriarch.simulator.live.LiveTrial;
 import io.matriarch.simulator.report.Comparison;
-import io.matriarch.simulator.report.Conclusion;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import io.matriarch.simulator.rounds.internal.OperationRounds;
-import io.matriarch.simulator.story.Story;
+import io.matriarch.simulator.story.TracePrinter;
 import io.matriarch.simulator.trial.Seeds;
 import io.matriarch.simulator.trial.TrialResult;
 import io.matriarch.simulator.trial.TrialSettings;
@@ -42,28 +42,28 @@ public final class LiveRun {
     /** How often each plan is simulated, to compare. */
     private static final int SIMULATED = 10;
 
-    private final Laboratory laboratory;
-    private final Setup setup;
-    private final Net net;
+    private final TrialEnvironment environment;
+    private final RunOptions setup;
+    private final LabNetwork net;
     private final int runs;
     private final Console console;
-    private final Time time;
+    private final RealTime time;
     private final Tally tally = new Tally();
     private final Comparison comparison = new Comparison();
     private final Set<String> notDone = new TreeSet<>();
     private long began;
 
     /**
-     * @param laboratory where the same plans are simulated
+     * @param environment where the same plans are simulated
      * @param runs how often each plan is carried out
      */
-    public LiveRun(Laboratory laboratory, Setup setup, Net net, int runs, Console console) {
-        this.laboratory = laboratory;
+    public LiveRun(TrialEnvironment environment, RunOptions setup, LabNetwork net, int runs, Console console) {
+        this.environment = environment;
         this.setup = setup;
         this.net = net;
         this.runs = runs;
         this.console = console;
-        this.time = Time.real();
+        this.time = RealTime.real();
     }
 
     /**
@@ -185,7 +185,7 @@ public final class LiveRun {
                 interrupted || !failure.isEmpty(),
                 time.ticker().nanos() - began);
         simulate(settings, plans, nodes);
-        var report = Conclusion.ofLiveTrials(
+        var report = ReportAssembler.ofLiveTrials(
                 facts, settings, tally, new Report.Live(comparison.rows(), List.copyOf(notDone)));
         publish(report);
         if (!failure.isEmpty()) {
@@ -201,7 +201,7 @@ public final class LiveRun {
             return;
         }
         tell("simulating the same plans, %d times each".formatted(SIMULATED));
-        try (var runner = laboratory.runners().get()) {
+        try (var runner = environment.runners().get()) {
             for (var plan : plans.subList(0, done)) {
                 for (var seed = 1; seed <= SIMULATED; seed++) {
                     comparison.addSimulated(
@@ -225,13 +225,13 @@ public final class LiveRun {
         for (var plan : plans) {
             for (var run = 1; run <= runs; run++) {
                 number++;
-                var story = new Story(Story.TO_THE_END);
+                var story = new TracePrinter(TracePrinter.TO_THE_END);
                 var result = trials.run(
                         plan.plan().on(lab.hosts().size()), plan.seed().orElse(1), story);
                 tally.add(result.result());
                 comparison.addReal(result.result());
                 notDone.addAll(result.notDone());
-                tell("%d/%d  %s".formatted(number, plans.size() * runs, LiveWords.sentence(result)));
+                tell("%d/%d  %s".formatted(number, plans.size() * runs, LiveTrialLine.sentence(result)));
                 if (tells) {
                     story.tell(result.result()).forEach(console::say);
                 }
@@ -247,7 +247,7 @@ public final class LiveRun {
     }
 
     /** Keeps the logs, plan and trace of a trial with a violation. */
-    private void keep(Lab lab, int number, StoredPlan plan, Story story, TrialResult result) {
+    private void keep(Lab lab, int number, StoredPlan plan, TracePrinter story, TrialResult result) {
         var name = lab.keepLogs().resolve("trial-%d".formatted(number));
         try {
             Files.writeString(Path.of(name + ".json"), PlanFile.write(plan));
@@ -258,7 +258,7 @@ public final class LiveRun {
     }
 
     private void tell(String line) {
-        console.warn("[%8s] %s".formatted(Words.millis((time.ticker().nanos() - began) / 1_000_000), line));
+        console.warn("[%8s] %s".formatted(Units.millis((time.ticker().nanos() - began) / 1_000_000), line));
     }
 
     private void publish(Report report) throws IOException {

@@ -7,12 +7,12 @@ import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.history.History.Precision;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
-import io.matriarch.simulator.report.Conclusion;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
-import io.matriarch.simulator.report.Words;
-import io.matriarch.simulator.story.Story;
+import io.matriarch.simulator.report.Units;
+import io.matriarch.simulator.story.TracePrinter;
 import io.matriarch.simulator.trial.Seeds;
 import io.matriarch.simulator.trial.Shrinker;
 import io.matriarch.simulator.trial.TrialResult;
@@ -30,12 +30,12 @@ public final class OneTrial {
 
     private static final int MOST_TRIALS = 2_000;
 
-    private final Laboratory laboratory;
-    private final Setup setup;
+    private final TrialEnvironment environment;
+    private final RunOptions setup;
     private final Console console;
 
-    public OneTrial(Laboratory laboratory, Setup setup, Console console) {
-        this.laboratory = laboratory;
+    public OneTrial(TrialEnvironment environment, RunOptions setup, Console console) {
+        this.environment = environment;
         this.setup = setup;
         this.console = console;
     }
@@ -51,11 +51,11 @@ public final class OneTrial {
     }
 
     private int tell(TrialSettings settings, FaultPlan plan, long seed, Duration until) {
-        var story = new Story(until);
-        try (var runner = laboratory.runners().get()) {
+        var story = new TracePrinter(until);
+        try (var runner = environment.runners().get()) {
             var result = runner.run(settings, plan, seed, Precision.WORDS, story);
             console.say("seed %d, %d instances, %s; digest %016x"
-                    .formatted(seed, plan.nodes(), Words.counted(plan.faults().size(), "fault"), result.digest()));
+                    .formatted(seed, plan.nodes(), Units.counted(plan.faults().size(), "fault"), result.digest()));
             story.tell(result).forEach(console::say);
             return conclude(settings, result);
         }
@@ -64,7 +64,7 @@ public final class OneTrial {
     private int conclude(TrialSettings settings, TrialResult result) {
         var tally = new Tally();
         tally.add(result);
-        var report = Conclusion.ofTrials(
+        var report = ReportAssembler.ofTrials(
                 setup.facts("--replay " + result.seed(), new Seeds(result.seed(), result.seed()), false, 1),
                 settings,
                 tally);
@@ -76,7 +76,7 @@ public final class OneTrial {
                                 violation.invariant().number(),
                                 violation.invariant().sentence(),
                                 violation.what())));
-        SummaryText.admitted(report).forEach(console::say);
+        SummaryText.exemptionLines(report).forEach(console::say);
         console.say((outcome == Outcome.PASSED ? "PASS " : "FAIL ") + outcome.words());
         return outcome.exitCode();
     }
@@ -85,7 +85,7 @@ public final class OneTrial {
     public int shrink(long seed) throws IOException {
         var settings = setup.settings();
         var plan = settings.draw(setup.profile(), seed);
-        try (var runner = laboratory.runners().get()) {
+        try (var runner = environment.runners().get()) {
             var first = runner.run(settings, plan, seed, Precision.MOMENTS);
             var gravest = first.violations().stream()
                     .map(Violation::invariant)
@@ -101,8 +101,8 @@ public final class OneTrial {
                     MOST_TRIALS,
                     (smaller, trials) -> console.warn("%s: %s, %d instances"
                             .formatted(
-                                    Words.counted(trials, "trial"),
-                                    Words.counted(smaller.faults().size(), "fault"),
+                                    Units.counted(trials, "trial"),
+                                    Units.counted(smaller.faults().size(), "fault"),
                                     smaller.nodes())));
             var smallest = shrinker.shrink(plan).orElse(plan);
             console.warn("%s violated invariant %d, %s, with %s; so does this plan, found after %s:"
@@ -110,8 +110,8 @@ public final class OneTrial {
                             "seed " + seed,
                             gravest.get().number(),
                             gravest.get().sentence(),
-                            Words.counted(plan.faults().size(), "fault"),
-                            Words.counted(shrinker.trials(), "trial")));
+                            Units.counted(plan.faults().size(), "fault"),
+                            Units.counted(shrinker.trials(), "trial")));
             keep(seed, PlanFile.write(stored(settings, seed, smallest)));
             return outcome(gravest.get()).exitCode();
         }

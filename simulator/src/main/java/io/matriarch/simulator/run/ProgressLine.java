@@ -2,7 +2,7 @@ package io.matriarch.simulator.run;
 
 import io.matriarch.runtime.Ticker;
 import io.matriarch.simulator.report.Tally;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.time.Duration;
 
 /** How far a run has come: one line that is written over and over on a terminal, elsewhere a line every five seconds. */
@@ -48,17 +48,17 @@ final class ProgressLine {
         var done = tally.trials();
         return "%s/%s trials, %s/s, %s virtual hours, %s violated, worst RTO %s, %s left"
                 .formatted(
-                        Words.count(done),
-                        Words.count(total),
-                        Words.rate(done / (elapsed / 1e9)),
-                        Words.rate(tally.virtualHours()),
-                        Words.count(tally.violated()),
-                        Words.millis(tally.worstRtoMillis()),
+                        Units.count(done),
+                        Units.count(total),
+                        Units.rate(done / (elapsed / 1e9)),
+                        Units.rate(tally.virtualHours()),
+                        Units.count(tally.violated()),
+                        Units.millis(tally.worstRtoMillis()),
                         left(done, total, elapsed));
     }
 
     private static String left(long done, long total, long elapsed) {
-        return done == 0 ? "?" : Words.millis(Math.round((double) elapsed / done * (total - done) / 1e9) * 1_000);
+        return done == 0 ? "?" : Units.millis(Math.round((double) elapsed / done * (total - done) / 1e9) * 1_000);
     }
 
     private void draw(String line) {

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.run;
 
 import io.matriarch.simulator.history.History.Precision;
-import io.matriarch.simulator.report.Conclusion;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.SummaryText;
@@ -17,12 +17,12 @@ public final class SeedRun {
 
     private static final long MOST_IN_A_TIMED_RUN = 1_000_000;
 
-    private final Laboratory laboratory;
-    private final Setup setup;
+    private final TrialEnvironment environment;
+    private final RunOptions setup;
     private final Console console;
 
-    public SeedRun(Laboratory laboratory, Setup setup, Console console) {
-        this.laboratory = laboratory;
+    public SeedRun(TrialEnvironment environment, RunOptions setup, Console console) {
+        this.environment = environment;
         this.setup = setup;
         this.console = console;
     }
@@ -39,7 +39,7 @@ public final class SeedRun {
 
     /** Shares that time among all general profiles, each of which runs the seeds from {@code first} on. Returns the exit code. */
     public int runAllProfiles(Duration time, long first) throws IOException {
-        return new FreshSeeds(laboratory, setup, console).run(time, first);
+        return new FreshSeeds(environment, setup, console).run(time, first);
     }
 
     /** Runs them, summed up in {@code tally}. */
@@ -57,11 +57,11 @@ public final class SeedRun {
     }
 
     private int runToTheEnd(Seeds offered, Tally tally, @Nullable Duration limit) throws IOException {
-        var progress = new ProgressLine(console, laboratory.wall());
+        var progress = new ProgressLine(console, environment.wall());
         var interrupted = false;
         var failure = "";
         try {
-            laboratory
+            environment
                     .trials(setup, Precision.MOMENTS)
                     .run(offered, _ -> limit != null && progress.elapsedNanos() >= limit.toNanos(), (trial, _) -> {
                         tally.add(trial.result());
@@ -74,7 +74,7 @@ public final class SeedRun {
         } catch (InterruptedException stopped) {
             interrupted = true;
         } catch (TrialFailure broken) {
-            failure = Failures.said(broken);
+            failure = Failures.describe(broken);
         }
         progress.erase();
         var isCutShort = interrupted || !failure.isEmpty();
@@ -82,7 +82,7 @@ public final class SeedRun {
         var seeds = limit == null
                 ? offered
                 : new Seeds(offered.first(), offered.first() + tally.trials() - (isCutShort ? 0 : 1));
-        var report = Conclusion.ofTrials(
+        var report = ReportAssembler.ofTrials(
                 setup.facts("--seeds " + seeds, seeds, isCutShort, progress.elapsedNanos()), setup.settings(), tally);
         tell(report);
         if (interrupted && limit != null) {

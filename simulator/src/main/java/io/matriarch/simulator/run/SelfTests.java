@@ -3,7 +3,7 @@ package io.matriarch.simulator.run;
 import io.matriarch.simulator.determinism.DeterminismCheck;
 import io.matriarch.simulator.determinism.Mismatch;
 import io.matriarch.simulator.history.History.Precision;
-import io.matriarch.simulator.report.Conclusion;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
@@ -18,22 +18,22 @@ public final class SelfTests {
     private static final int INTERRUPTED = 130;
     private static final int SEEDS_SHOWN = 10;
 
-    private final Laboratory laboratory;
-    private final Setup setup;
+    private final TrialEnvironment environment;
+    private final RunOptions setup;
     private final Console console;
 
-    public SelfTests(Laboratory laboratory, Setup setup, Console console) {
-        this.laboratory = laboratory;
+    public SelfTests(TrialEnvironment environment, RunOptions setup, Console console) {
+        this.environment = environment;
         this.setup = setup;
         this.console = console;
     }
 
     /** Injects every known bug. */
     public int mutants() throws IOException {
-        var began = laboratory.wall().nanos();
+        var began = environment.wall().nanos();
         try (var _ = Interruption.listen()) {
             var done = new AtomicLong();
-            var rows = laboratory
+            var rows = environment
                     .mutants()
                     .run(
                             setup.jobs(),
@@ -44,8 +44,8 @@ public final class SelfTests {
                                             row.name(),
                                             row.by())));
             var facts = setup.facts(
-                    "--mutants", new Seeds(1, 1), false, laboratory.wall().nanos() - began);
-            return tell(Conclusion.ofMutants(facts, setup.settings(), rows));
+                    "--mutants", new Seeds(1, 1), false, environment.wall().nanos() - began);
+            return tell(ReportAssembler.ofMutants(facts, setup.settings(), rows));
         } catch (InterruptedException stopped) {
             console.warn("matriarch: stopped before all mutants were run");
             return INTERRUPTED;
@@ -54,12 +54,12 @@ public final class SelfTests {
 
     /** Runs seeds in two JVMs, and shows the first difference. */
     public int determinism(Seeds seeds) throws IOException {
-        var progress = new ProgressLine(console, laboratory.wall());
+        var progress = new ProgressLine(console, environment.wall());
         try (var _ = Interruption.listen()) {
             var tally = new Tally();
-            var check = new DeterminismCheck(laboratory.other());
+            var check = new DeterminismCheck(environment.other());
             var mismatches = check.run(
-                    laboratory.trials(setup, Precision.WORDS),
+                    environment.trials(setup, Precision.WORDS),
                     seeds,
                     setup.arguments("--seeds", seeds.toString()),
                     (trial, _) -> {
@@ -71,7 +71,7 @@ public final class SelfTests {
             if (!mismatches.isEmpty()) {
                 explain(check, mismatches.getFirst());
             }
-            return tell(Conclusion.ofDeterminism(facts, setup.settings(), new Tally(), comparison(seeds, mismatches)));
+            return tell(ReportAssembler.ofDeterminism(facts, setup.settings(), new Tally(), comparison(seeds, mismatches)));
         } catch (InterruptedException stopped) {
             progress.erase();
             console.warn("matriarch: stopped before all seeds were compared");
@@ -90,7 +90,7 @@ public final class SelfTests {
         console.say(mismatch.sentence());
         var settings = setup.settings();
         var seed = mismatch.seed();
-        try (var runner = laboratory.runners().get()) {
+        try (var runner = environment.runners().get()) {
             check.explain(
                             runner,
                             settings,

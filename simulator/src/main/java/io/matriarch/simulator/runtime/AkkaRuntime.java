@@ -12,7 +12,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public final class AkkaRuntime implements AutoCloseable {
 
     private final VirtualTime time = new VirtualTime();
     private final ReadyTasks ready = new ReadyTasks();
-    private Optional<ThreadChance> threadChance = Optional.empty();
+    private Optional<SeededThreadRandom> threadRandom = Optional.empty();
     private final TrialSetup trial = new TrialSetup();
     private final ExtendedActorSystem system;
     private final List<InternalActorRef> spawned = new ArrayList<>();
@@ -62,10 +62,10 @@ public final class AkkaRuntime implements AutoCloseable {
         Persistence.get(runtime.system);
         runtime.use(new VirtualDatabase(
                 runtime.time,
-                new Chance(0),
+                new RandomSource(0),
                 Calibration.shipped(),
                 new History(runtime.time, History.Precision.MOMENTS)));
-        Rehearsal.in(runtime);
+        AkkaWarmup.in(runtime);
         runtime.end();
         return runtime;
     }
@@ -82,9 +82,9 @@ public final class AkkaRuntime implements AutoCloseable {
         time.reset();
         secondBeganNanos = 0;
         happened = 0;
-        var chance = new Chance(seed);
-        ready.begin(chance.of("interleaving"));
-        threadChance = Optional.of(ThreadChance.begin(chance.of("akka").nextLong()));
+        var randomSource = new RandomSource(seed);
+        ready.begin(randomSource.of("interleaving"));
+        threadRandom = Optional.of(SeededThreadRandom.begin(randomSource.of("akka").nextLong()));
     }
 
     /** Sets the database for events and snapshots. */
@@ -206,8 +206,8 @@ public final class AkkaRuntime implements AutoCloseable {
     }
 
     private void giveThreadBack() {
-        threadChance.ifPresent(ThreadChance::end);
-        threadChance = Optional.empty();
+        threadRandom.ifPresent(SeededThreadRandom::end);
+        threadRandom = Optional.empty();
     }
 
     private static Config config() {

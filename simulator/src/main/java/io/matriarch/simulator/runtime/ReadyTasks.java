@@ -23,12 +23,12 @@ final class ReadyTasks implements ExecutionContext {
     private volatile @Nullable String foreign;
 
     /** Binds the executor to the calling thread and sets the random order. No task may be ready. */
-    void begin(RandomGenerator chance) {
+    void begin(RandomGenerator randomSource) {
         if (size > 0) {
             throw new IllegalStateException("%d tasks of the last trial are left".formatted(size));
         }
         turns = 0;
-        random = chance;
+        random = randomSource;
         owner = Thread.currentThread();
         foreign = null;
     }

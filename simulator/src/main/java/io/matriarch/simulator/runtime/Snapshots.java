@@ -30,7 +30,7 @@ final class Snapshots {
         stale = true;
     }
 
-    Optional<SelectedSnapshot> load(String persistenceId, long to, List<Persisted> events) {
+    Optional<SelectedSnapshot> load(String persistenceId, long to, List<JournalRow> events) {
         if (stale && events.size() > 1) {
             stale = false;
             return Optional.of(upTo(persistenceId, events.subList(0, random.nextInt(1, events.size()))));
@@ -51,7 +51,7 @@ final class Snapshots {
         return saved.computeIfAbsent(persistenceId, id -> new TreeMap<>());
     }
 
-    private static SelectedSnapshot upTo(String persistenceId, List<Persisted> events) {
+    private static SelectedSnapshot upTo(String persistenceId, List<JournalRow> events) {
         var state = ClusterState.unknown(PersistenceIds.cluster(persistenceId));
         for (var persisted : events) {
             state = state.evolve(persisted.event());

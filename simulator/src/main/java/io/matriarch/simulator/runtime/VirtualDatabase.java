@@ -10,9 +10,9 @@ import io.matriarch.persistence.serialization.JournalCodec;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
@@ -59,7 +59,7 @@ public final class VirtualDatabase implements JournalHead {
     private double ambiguity;
     private Optional<Consumer<String>> afterNextCommit = Optional.empty();
 
-    private record Row(PersistentRepr stored, Persisted persisted) {}
+    private record Row(PersistentRepr stored, JournalRow persisted) {}
 
     /** One transaction, until it is answered. */
     private static final class Insert {
@@ -82,10 +82,10 @@ public final class VirtualDatabase implements JournalHead {
     }
 
     /** An empty database. If {@code history} records every detail, events go through the production codec. */
-    public VirtualDatabase(VirtualTime time, Chance chance, Calibration calibration, History history) {
+    public VirtualDatabase(VirtualTime time, RandomSource randomSource, Calibration calibration, History history) {
         this.time = time;
-        this.random = chance.of("journal");
-        this.readers = chance.of("readers of the journal");
+        this.random = randomSource.of("journal");
+        this.readers = randomSource.of("readers of the journal");
         this.delay = calibration.journal();
         this.history = history;
         this.serialises = history.precision() == History.Precision.WORDS;
@@ -159,7 +159,7 @@ public final class VirtualDatabase implements JournalHead {
     }
 
     /** All that is committed under {@code persistenceId}, in order. */
-    public List<Persisted> events(String persistenceId) {
+    public List<JournalRow> events(String persistenceId) {
         return rows(persistenceId).values().stream().map(Row::persisted).toList();
     }
 
@@ -202,9 +202,9 @@ public final class VirtualDatabase implements JournalHead {
         insert.committed = true;
         for (var row : insert.rows) {
             var event = event(row);
-            var persisted = new Persisted(row.sequenceNr(), writer(insert.client, row), event);
+            var persisted = new JournalRow(row.sequenceNr(), writer(insert.client, row), event);
             rows(row.persistenceId()).put(row.sequenceNr(), new Row(row.withPayload(event), persisted));
-            history.note(new Happening.EventPersisted(
+            history.note(new TraceEvent.EventPersisted(
                     row.persistenceId(), row.sequenceNr(), persisted.writer(), persisted.event()));
         }
         if (ambiguity > 0 && random.nextDouble() < ambiguity) {
@@ -246,7 +246,7 @@ public final class VirtualDatabase implements JournalHead {
         } else {
             disturbed = true;
             var first = insert.rows.getFirst();
-            history.note(new Happening.PersistFailed(
+            history.note(new TraceEvent.PersistFailed(
                     first.persistenceId(), first.sequenceNr(), writer(insert.client, first), insert.committed));
             insert.failed.accept(problem);
         }
@@ -266,7 +266,7 @@ public final class VirtualDatabase implements JournalHead {
         }
         call(
                 () -> {
-                    history.note(new Happening.JournalRead(client));
+                    history.note(new TraceEvent.JournalRead(client));
                     done.accept(last(persistenceId));
                 },
                 failed);

@@ -4,7 +4,7 @@ import akka.actor.AbstractScheduler;
 import akka.actor.Cancellable;
 import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
-import io.matriarch.simulator.time.Ticket;
+import io.matriarch.simulator.time.ScheduledEvent;
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.concurrent.ThreadFactory;
 import scala.concurrent.ExecutionContext;
@@ -53,7 +53,7 @@ public final class VirtualScheduler extends AbstractScheduler {
         return 1_000;
     }
 
-    private record Once(Ticket ticket) implements Cancellable {
+    private record Once(ScheduledEvent ticket) implements Cancellable {
         @Override
         public boolean cancel() {
             return ticket.cancel();
@@ -69,7 +69,7 @@ public final class VirtualScheduler extends AbstractScheduler {
         private final long intervalNanos;
         private final Runnable task;
         private final ExecutionContext executor;
-        private Ticket next;
+        private ScheduledEvent next;
         private boolean cancelled;
 
         Repeated(long initialNanos, long intervalNanos, Runnable task, ExecutionContext executor) {

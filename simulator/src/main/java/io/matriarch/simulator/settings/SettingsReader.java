@@ -11,7 +11,7 @@ import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.trial.TrialSettings;
-import io.matriarch.text.NearMiss;
+import io.matriarch.text.SpellingSuggestion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,13 +63,13 @@ final class SettingsReader {
                         key,
                         Math.max(0, value.origin().lineNumber()),
                         isGroup ? String.valueOf(value.unwrapped()) : "",
-                        isGroup ? "expected an object of settings" : "unknown setting" + NearMiss.question(key, KEYS)));
+                        isGroup ? "expected an object of settings" : "unknown setting" + SpellingSuggestion.question(key, KEYS)));
             }
         });
     }
 
     /** Empty if there is any error. */
-    Optional<OwnSettings> read(TrialSettings defaults, Function<Path, Calibration> calibrations) {
+    Optional<CustomSettings> read(TrialSettings defaults, Function<Path, Calibration> calibrations) {
         var rto = seconds("pg_rto", defaults.bounds().rto());
         var rpo = whole(
                 "pg_rpo", 0, Long.MAX_VALUE, defaults.bounds().rpoBytes(), "expected a number of bytes, 0 or more");
@@ -106,7 +106,7 @@ final class SettingsReader {
                         defaults.faultsUntil(),
                         workload)
                 .withBounds(rto, rpo);
-        return Optional.of(new OwnSettings(trial, given.hasPath("pg_rpo"), profile));
+        return Optional.of(new CustomSettings(trial, given.hasPath("pg_rpo"), profile));
     }
 
     private Workload workload(Workload byDefault) {

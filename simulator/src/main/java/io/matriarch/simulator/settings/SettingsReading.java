@@ -6,7 +6,7 @@ import java.util.List;
 /** The result of reading a settings file. */
 public sealed interface SettingsReading {
 
-    record Loaded(OwnSettings settings) implements SettingsReading {}
+    record Loaded(CustomSettings settings) implements SettingsReading {}
 
     /** All errors in the file. */
     record Invalid(List<ConfigError> errors) implements SettingsReading {

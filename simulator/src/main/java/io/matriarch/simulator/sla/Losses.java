@@ -2,12 +2,12 @@ package io.matriarch.simulator.sla;
 
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.WalDiscarded;
-import io.matriarch.simulator.history.Happening.WriteAcknowledged;
-import io.matriarch.simulator.history.Lineage;
-import io.matriarch.simulator.history.Lineage.Branch;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.WalDiscarded;
+import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
+import io.matriarch.simulator.history.TimelineTree;
+import io.matriarch.simulator.history.TimelineTree.Branch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Losses {
 
-    private final Lineage lineage;
+    private final TimelineTree timelines;
     private final Map<Branch, Acknowledged> acknowledged = new HashMap<>();
-    private final List<Turn> turns = new ArrayList<>();
-    private final List<Tear> tears = new ArrayList<>();
+    private final List<Promotion> promotions = new ArrayList<>();
+    private final List<Truncation> truncations = new ArrayList<>();
 
     /** The writes acknowledged on one branch: their end positions, times and exemptions. */
     private static final class Acknowledged {
         private long[] ends = new long[256];
         private long[] atNanos = new long[256];
         private long[] sentNanos = new long[256];
-        private final Map<Integer, String> windows = new HashMap<>();
+        private final Map<Integer, String> exemptions = new HashMap<>();
         private int count;
 
         private void add(long end, long sent, long at) {
@@ -67,10 +67,10 @@ public final class Losses {
     }
 
     /** A server became writable. */
-    private record Turn(long atNanos, InstanceId instance, Branch branch) {}
+    private record Promotion(long atNanos, InstanceId instance, Branch branch) {}
 
     /** A writable server lost the end of what it had written itself. */
-    private record Tear(Branch branch, Lsn from, long atNanos) {}
+    private record Truncation(Branch branch, Lsn from, long atNanos) {}
 
     /**
      * Writes that were lost when {@code to} became writable.
@@ -81,7 +81,7 @@ public final class Losses {
      * @param lastSentNanos when the last of them was sent
      * @param window the exemption under which all of them were acknowledged, if any
      */
-    public record Gone(
+    public record LostWrites(
             long atNanos,
             InstanceId from,
             InstanceId to,
@@ -97,9 +97,9 @@ public final class Losses {
         }
     }
 
-    /** @param lineage updated by the caller, after {@link #on} */
-    public Losses(Lineage lineage) {
-        this.lineage = lineage;
+    /** @param timelines updated by the caller, after {@link #on} */
+    public Losses(TimelineTree timelines) {
+        this.timelines = timelines;
     }
 
     /**
@@ -108,41 +108,41 @@ public final class Losses {
      * @param window the exemption under which it was acknowledged past the write deadline; empty if there is none
      */
     public void acknowledged(long atNanos, WriteAcknowledged write, String window) {
-        var branch = lineage.writing(write.by());
+        var branch = timelines.writing(write.by());
         if (branch != null) {
             var writes = acknowledged.computeIfAbsent(branch, _ -> new Acknowledged());
             if (!window.isEmpty()) {
-                writes.windows.put(writes.count, window);
+                writes.exemptions.put(writes.count, window);
             }
             writes.add(write.end().value(), write.sentNanos(), atNanos);
         }
     }
 
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof WalDiscarded discarded && !discarded.quarantined()) {
-            var branch = lineage.writing(discarded.instance());
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof WalDiscarded discarded && !discarded.quarantined()) {
+            var branch = timelines.writing(discarded.instance());
             if (branch != null && branch.timeline().equals(discarded.timeline())) {
-                tears.add(new Tear(branch, discarded.from(), atNanos));
+                truncations.add(new Truncation(branch, discarded.from(), atNanos));
             }
         }
     }
 
-    /** Called after {@link Lineage} has seen the event. */
+    /** Called after {@link TimelineTree} has seen the event. */
     public void became(long atNanos, BecameWritable became) {
-        var branch = lineage.writing(became.instance());
+        var branch = timelines.writing(became.instance());
         if (branch != null) {
-            turns.add(new Turn(atNanos, became.instance(), branch));
+            promotions.add(new Promotion(atNanos, became.instance(), branch));
         }
     }
 
     /** What is lost, by the moment at which it went. */
-    public List<Gone> count() {
-        var gone = new ArrayList<Gone>();
-        if (turns.isEmpty()) {
+    public List<LostWrites> count() {
+        var gone = new ArrayList<LostWrites>();
+        if (promotions.isEmpty()) {
             return gone;
         }
-        var last = turns.getLast().branch();
-        for (var branch : lineage.branches()) {
+        var last = promotions.getLast().branch();
+        for (var branch : timelines.branches()) {
             var writes = acknowledged.get(branch);
             if (writes != null) {
                 countOn(branch, writes, last, gone);
@@ -152,9 +152,9 @@ public final class Losses {
     }
 
     /** The most WAL, in bytes, that was acknowledged within any {@code period} on the timeline whose end is {@code gone}. */
-    public long mostAcknowledgedWithin(Duration period, Gone gone) {
+    public long mostAcknowledgedWithin(Duration period, LostWrites gone) {
         var most = 0L;
-        for (var branch : lineage.branches()) {
+        for (var branch : timelines.branches()) {
             var writes = acknowledged.get(branch);
             if (writes != null && branch.beganBy().equals(gone.from()) && writes.hasOneEndingAt(gone.lastEnd())) {
                 most = Math.max(most, writes.mostWithin(period.toNanos()));
@@ -163,14 +163,14 @@ public final class Losses {
         return most;
     }
 
-    private void countOn(Branch branch, Acknowledged writes, Branch last, List<Gone> gone) {
+    private void countOn(Branch branch, Acknowledged writes, Branch last, List<LostWrites> gone) {
         var kept = last.sharesUpTo(branch);
         for (var i = 0; i < writes.count; i++) {
             var end = new Lsn(writes.ends[i]);
-            var torn = tearOf(branch, end, writes.atNanos[i]);
-            var window = Optional.ofNullable(writes.windows.get(i));
+            var torn = truncationOf(branch, end, writes.atNanos[i]);
+            var window = Optional.ofNullable(writes.exemptions.get(i));
             if (!kept.isAtLeast(end)) {
-                var turn = turnWithout(writes.atNanos[i], branch, end);
+                var turn = promotionWithout(writes.atNanos[i], branch, end);
                 add(
                         gone,
                         turn,
@@ -180,50 +180,50 @@ public final class Losses {
                         writes.sentNanos[i],
                         window);
             } else if (torn != null) {
-                add(gone, turnAfter(torn.atNanos()), branch, torn.from(), end, writes.sentNanos[i], window);
+                add(gone, promotionAfter(torn.atNanos()), branch, torn.from(), end, writes.sentNanos[i], window);
             }
         }
     }
 
-    private @Nullable Tear tearOf(Branch branch, Lsn end, long atNanos) {
-        for (var tear : tears) {
+    private @Nullable Truncation truncationOf(Branch branch, Lsn end, long atNanos) {
+        for (var tear : truncations) {
             if (tear.branch() == branch
                     && tear.atNanos() >= atNanos
                     && !tear.from().isAtLeast(end)
-                    && turnAfter(tear.atNanos()).branch() == branch) {
+                    && promotionAfter(tear.atNanos()).branch() == branch) {
                 return tear;
             }
         }
         return null;
     }
 
-    private Turn turnAfter(long atNanos) {
-        for (var turn : turns) {
+    private Promotion promotionAfter(long atNanos) {
+        for (var turn : promotions) {
             if (turn.atNanos() >= atNanos) {
                 return turn;
             }
         }
-        return turns.getLast();
+        return promotions.getLast();
     }
 
     /**
      * The first server after the write's own that became writable without it. A write that an old primary acknowledged
      * later is dated to that too.
      */
-    private Turn turnWithout(long atNanos, Branch branch, Lsn end) {
-        Turn without = null;
-        for (var turn : turns) {
+    private Promotion promotionWithout(long atNanos, Branch branch, Lsn end) {
+        Promotion without = null;
+        for (var turn : promotions) {
             if (turn.branch() == branch && turn.atNanos() <= atNanos) {
                 without = null;
             } else if (without == null && !turn.branch().sharesUpTo(branch).isAtLeast(end)) {
                 without = turn;
             }
         }
-        return without == null ? turns.getLast() : without;
+        return without == null ? promotions.getLast() : without;
     }
 
     private static void add(
-            List<Gone> gone, Turn turn, Branch branch, Lsn forkedAt, Lsn end, long sent, Optional<String> window) {
+            List<LostWrites> gone, Promotion turn, Branch branch, Lsn forkedAt, Lsn end, long sent, Optional<String> window) {
         for (var i = 0; i < gone.size(); i++) {
             var same = gone.get(i);
             if (same.atNanos() == turn.atNanos()
@@ -231,7 +231,7 @@ public final class Losses {
                     && same.window().equals(window)) {
                 gone.set(
                         i,
-                        new Gone(
+                        new LostWrites(
                                 same.atNanos(),
                                 same.from(),
                                 same.to(),
@@ -243,6 +243,6 @@ public final class Losses {
                 return;
             }
         }
-        gone.add(new Gone(turn.atNanos(), branch.beganBy(), turn.instance(), forkedAt, end, 1, sent, window));
+        gone.add(new LostWrites(turn.atNanos(), branch.beganBy(), turn.instance(), forkedAt, end, 1, sent, window));
     }
 }

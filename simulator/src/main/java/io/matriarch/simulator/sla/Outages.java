@@ -21,14 +21,14 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.upgrade.UpgradePhase;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.CommandGiven;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.KeyTaken;
-import io.matriarch.simulator.history.Happening.WorkBegun;
-import io.matriarch.simulator.history.Happening.WriteAcknowledged;
-import io.matriarch.simulator.history.Troubles;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.CommandGiven;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.KeyTaken;
+import io.matriarch.simulator.history.TraceEvent.WorkBegun;
+import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
+import io.matriarch.simulator.history.FaultLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +55,7 @@ public final class Outages {
 
     private static final long LEAST_NANOS = Duration.ofMillis(LEAST_MILLIS).toNanos();
 
-    private final Scope scope;
+    private final RtoScope scope;
     private final List<Outage> all = new ArrayList<>();
     private final List<Mark> marks = new ArrayList<>();
     private boolean built;
@@ -67,10 +67,10 @@ public final class Outages {
     private @Nullable InstanceId lastBy;
 
     /** Whether etcd's record lets the primary commit alone, as in quorum mode before its first synchronous standby. */
-    private boolean asksNobody;
+    private boolean commitsAlone;
 
     /** The same when the last write was acknowledged. */
-    private boolean askedNobody;
+    private boolean committedAlone;
 
     /** Whether an operation runs that suspends failover or stops the cluster, and whether one did at the last write. O3 judges that outage. */
     private boolean isSuspended;
@@ -92,30 +92,30 @@ public final class Outages {
         FAULT_OVER
     }
 
-    /** @param troubles updated by the caller */
-    public Outages(Troubles troubles) {
-        this.scope = new Scope(troubles);
+    /** @param faultLog updated by the caller */
+    public Outages(FaultLog faultLog) {
+        this.scope = new RtoScope(faultLog);
     }
 
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof WriteAcknowledged write) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof WriteAcknowledged write) {
             onAcknowledged(atNanos, write.by());
-        } else if (happening instanceof EventPersisted event) {
+        } else if (traceEvent instanceof EventPersisted event) {
             onEvent(atNanos, event.event());
-        } else if (happening instanceof KeyTaken(var holder, var _, var _)) {
+        } else if (traceEvent instanceof KeyTaken(var holder, var _, var _)) {
             marks.add(new Mark(Step.KEY_TAKEN, holder, atNanos));
-        } else if (happening instanceof WorkBegun(var instance, ServerWork.StartPrimary _, var _)) {
+        } else if (traceEvent instanceof WorkBegun(var instance, ServerWork.StartPrimary _, var _)) {
             marks.add(new Mark(Step.START_BEGUN, instance.value(), atNanos));
-        } else if (happening instanceof BecameWritable became) {
+        } else if (traceEvent instanceof BecameWritable became) {
             marks.add(new Mark(Step.WRITABLE, became.instance().value(), atNanos));
-        } else if (happening instanceof Happening.FaultEnded(var fault, var _)
+        } else if (traceEvent instanceof TraceEvent.FaultEnded(var fault, var _)
                 && fault.lasts().isPositive()) {
             marks.add(new Mark(Step.FAULT_OVER, "", atNanos));
-        } else if (happening instanceof Happening.StandbysRecorded recorded) {
-            asksNobody = recorded.record().inForce().contains(StandbySet.NONE);
-        } else if (happening instanceof CommandGiven(ClusterCommand.Apply(var declared))) {
-            onDeclared(atNanos, declared.settings().inside().upstream().isPresent());
-        } else if (happening instanceof Happening.Built) {
+        } else if (traceEvent instanceof TraceEvent.StandbysRecorded recorded) {
+            commitsAlone = recorded.record().inForce().contains(StandbySet.NONE);
+        } else if (traceEvent instanceof CommandGiven(ClusterCommand.Apply(var declared))) {
+            onDeclared(atNanos, declared.settings().databaseSettings().upstream().isPresent());
+        } else if (traceEvent instanceof TraceEvent.Built) {
             built = true;
             marks.clear();
             lastAcknowledgedNanos = atNanos;
@@ -166,7 +166,7 @@ public final class Outages {
         }
         lastAcknowledgedNanos = atNanos;
         lastBy = by;
-        askedNobody = asksNobody;
+        committedAlone = commitsAlone;
         wasSuspended = isSuspended;
         if (!marks.isEmpty()) {
             forget();
@@ -194,7 +194,7 @@ public final class Outages {
         if (has(Step.WRITABLE, server)) {
             return last(Step.WRITABLE, server, endNanos, endNanos);
         }
-        return scope.isOfTheWays(lastAcknowledgedNanos, endNanos)
+        return scope.isOnlyNetwork(lastAcknowledgedNanos, endNanos)
                 ? lastAcknowledgedNanos
                 : last(Step.FAULT_OVER, "", endNanos, endNanos);
     }
@@ -216,7 +216,7 @@ public final class Outages {
                 Duration.ofNanos(endNanos - writable),
                 scope.exclusion(from, endNanos)
                         .or(() -> Optional.of(RtoExclusion.IN_OPERATION).filter(_ -> wasSuspended))
-                        .or(() -> askedNobody ? Optional.of(RtoExclusion.NO_SYNCHRONOUS_STANDBY) : Optional.empty())
+                        .or(() -> committedAlone ? Optional.of(RtoExclusion.NO_SYNCHRONOUS_STANDBY) : Optional.empty())
                         .map(RtoExclusion::reason));
     }
 

@@ -16,7 +16,7 @@ public enum UsualOutage {
     /** Standbys cannot reach the primary, which matters only in quorum mode. */
     WITHOUT_STANDBYS(700, 2_500),
     /** The disk is full, and may have space again when a query's temporary files are gone. */
-    WITHOUT_ROOM(3_300, 3_300),
+    WITHOUT_DISK_SPACE(3_300, 3_300),
     /** The primary's host restarts without the cluster's data. */
     WITHOUT_DATA(7_400, 1_800),
     /** The leader's host is gone, and standbys see its connections end. Otherwise its lease has to run out. */
@@ -31,7 +31,7 @@ public enum UsualOutage {
      * One side cannot hear the other. In async mode the primary sends its last failsafe request within 7 s, the acknowledgements bind the
      * standbys for 13 s, and a client needs 4 s to try a host again that has timed out.
      */
-    HALF_ALIVE(24_000, 10_000),
+    ONE_WAY_PARTITION(24_000, 10_000),
     /** In async mode the primary is frozen for up to 12 s before it is thawed or replaced, and a client needs 4 s to try a host again that has timed out. */
     FROZEN(17_000, 3_000);
 
@@ -50,7 +50,7 @@ public enum UsualOutage {
 
     /** Whether the primary still shows signs of life, and is waited for. */
     public boolean looksSlow() {
-        return this == HANGING || this == DISK_STALLED || this == HALF_ALIVE;
+        return this == HANGING || this == DISK_STALLED || this == ONE_WAY_PARTITION;
     }
 
     /** Empty if the outage lasts as long as the fault, as with a bad network or a host that needs repair. */
@@ -64,7 +64,7 @@ public enum UsualOutage {
                     PARAMETERS_CHANGED,
                     CLUSTER_PROMOTED -> Optional.of(AT_ONCE);
             case COMMAND, STEP_FAILS -> Optional.empty();
-            case DISK_FULL, INODES_RUN_OUT -> Optional.of(WITHOUT_ROOM);
+            case DISK_FULL, INODES_RUN_OUT -> Optional.of(WITHOUT_DISK_SPACE);
             case CUT_FROM_PEERS -> Optional.of(WITHOUT_STANDBYS);
             case VOLUME_SWAPPED -> Optional.of(WITHOUT_DATA);
             case HOST_CRASHED, POWER_LOST, DATA_LOST, WAL_DAMAGED, WAL_MISSING, WAL_EMPTIED, OLDER_COPY ->
@@ -73,7 +73,7 @@ public enum UsualOutage {
             case AGENT_BROKEN -> Optional.of(FROZEN);
             case POSTMASTER_HUNG, CONNECTIONS_EXHAUSTED -> Optional.of(HANGING);
             case FSYNC_STALLED -> Optional.of(DISK_STALLED);
-            case NODE_HALF_CUT_OFF -> Optional.of(HALF_ALIVE);
+            case NODE_HALF_CUT_OFF -> Optional.of(ONE_WAY_PARTITION);
             case CUT_FROM_CLIENTS, NETWORK_LOSSY, NETWORK_SLOW, REPLICATION_SLOW, LOGINS_BROKEN -> Optional.empty();
             case REPLICATION_BROKEN,
                     WAL_REMOVED,

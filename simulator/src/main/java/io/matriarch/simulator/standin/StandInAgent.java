@@ -115,7 +115,7 @@ final class StandInAgent {
         var every = Math.max(
                 REPORT_EVERY_NANOS, streams ? configured.timings().silence().toNanos() / 2 : 0);
         if (reported == null
-                || !report.saysTheSameAs(reported)
+                || !report.differsOnlyInNumbers(reported)
                 || fleet.nanos() - reportedNanos >= every - EARLY_NANOS) {
             sequence++;
             reported = report;

@@ -2,14 +2,14 @@ package io.matriarch.simulator.standin;
 
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.PostgresReport.ServerRole;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.agent.PostgresReport.Upstream;
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
@@ -26,8 +26,8 @@ final class StandInServer {
     private static final SystemIdentifier SYSTEM = new SystemIdentifier("7000000000000000001");
     private static final int VERSION = 15;
     private static final long WAL_BYTES_PER_POLL = 300;
-    private static final Optional<Supplies.Disk> DISK = Optional.of(new Supplies.Disk(80L << 30, 100L << 30));
-    private static final Supplies SUPPLIES = new Supplies(Optional.of(90), DISK, DISK, Optional.empty());
+    private static final Optional<ResourceHeadroom.Disk> DISK = Optional.of(new ResourceHeadroom.Disk(80L << 30, 100L << 30));
+    private static final ResourceHeadroom SUPPLIES = new ResourceHeadroom(Optional.of(90), DISK, DISK, Optional.empty());
 
     private Optional<ServerRole> role = Optional.empty();
     private Timeline timeline = new Timeline(1);
@@ -37,13 +37,13 @@ final class StandInServer {
     void configure(AgentConfig config) {
         var settings = config.settings();
         parameters = new ParameterReport(
-                Optional.of(settings.parameterMark()),
+                Optional.of(settings.parameterDigest()),
                 new TreeMap<>(),
                 List.of(),
                 new TreeMap<>(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new ContentsReport(settings.contentsMark(), List.of())));
+                Optional.of(new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of())));
     }
 
     /** It has no catalog, so nothing fails. */

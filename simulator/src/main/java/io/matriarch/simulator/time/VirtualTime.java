@@ -48,12 +48,12 @@ public final class VirtualTime implements InstantSource {
     }
 
     /** Schedules {@code what}; a negative delay counts as zero. */
-    public Ticket after(Duration delay, Runnable what) {
+    public ScheduledEvent after(Duration delay, Runnable what) {
         return at(nowNanos + Math.max(0, delay.toNanos()), what);
     }
 
     /** Schedules {@code what}; a negative delay counts as zero. */
-    public Ticket afterNanos(long delayNanos, Runnable what) {
+    public ScheduledEvent afterNanos(long delayNanos, Runnable what) {
         return at(nowNanos + Math.max(0, delayNanos), what);
     }
 
@@ -62,7 +62,7 @@ public final class VirtualTime implements InstantSource {
      *
      * @throws IllegalArgumentException when it is in the past
      */
-    public Appointment at(long atNanos, Runnable what) {
+    public MovableEvent at(long atNanos, Runnable what) {
         notPast(atNanos);
         var entry = new Entry(atNanos, asked++, what);
         add(entry);
@@ -212,7 +212,7 @@ public final class VirtualTime implements InstantSource {
         entry.place = place;
     }
 
-    private final class Entry implements Appointment {
+    private final class Entry implements MovableEvent {
         private final Runnable what;
         private long atNanos;
         private long order;

@@ -16,7 +16,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.internal.site.SiteRole;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
@@ -46,10 +46,10 @@ final class AcknowledgedCommits {
         final Predicate<VirtualPostgres> readers;
 
         /** The clusters whose members may discard it. */
-        final Set<ClusterName> givenUpIn = new TreeSet<>();
+        final Set<ClusterName> discardableIn = new TreeSet<>();
 
         /** Whether a primary may run without it. */
-        boolean excused;
+        boolean mayBeMissing;
 
         /** Whether an operator has consented to go on without it. The next decision may then give it up. */
         boolean leftOut;
@@ -102,13 +102,13 @@ final class AcknowledgedCommits {
 
     static void watch(TwoSites sites, BiConsumer<Invariant, String> violations) {
         var commits = new AcknowledgedCommits(sites, violations);
-        sites.both.forEach(site -> site.history.listen((_, happening) -> commits.on(site, happening)));
+        sites.both.forEach(site -> site.history.listen((_, traceEvent) -> commits.on(site, traceEvent)));
     }
 
-    private void on(World site, Happening happening) {
-        switch (happening) {
-            case Happening.WriteAcknowledged write -> acknowledged(site, write);
-            case Happening.BecameWritable became -> {
+    private void on(World site, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged write -> acknowledged(site, write);
+            case TraceEvent.BecameWritable became -> {
                 awaited.remove(site.spec.name(), became.instance());
                 // A primary that restarts before its successor is promoted is still the predecessor.
                 if (!awaited.containsKey(site.spec.name())) {
@@ -116,25 +116,25 @@ final class AcknowledgedCommits {
                 }
                 newPrimaries.add(became.instance());
             }
-            case Happening.StreamingBegan began -> {
+            case TraceEvent.StreamingBegan began -> {
                 replaced.remove(began.instance());
                 if (site.nodes.containsKey(began.upstream())) {
                     missedPromotion.remove(began.instance());
                 }
             }
-            case Happening.EventPersisted persisted -> onEvent(site, persisted.event());
-            case Happening.AgentDecided decided -> decided.entry().events().forEach(event -> onEvent(site, event));
-            case Happening.CommandAnswered answered when answered.accepted() -> onConsent(site, answered.command());
-            case Happening.WorkEnded(var id, ServerWork.Rewind _, var _) -> changed(site.node(id), "rewind");
-            case Happening.AgentEnded(var id, var _) -> changed(site.node(id), "interrupted work");
+            case TraceEvent.EventPersisted persisted -> onEvent(site, persisted.event());
+            case TraceEvent.AgentDecided decided -> decided.entry().events().forEach(event -> onEvent(site, event));
+            case TraceEvent.CommandAnswered answered when answered.accepted() -> onConsent(site, answered.command());
+            case TraceEvent.WorkEnded(var id, ServerWork.Rewind _, var _) -> changed(site.node(id), "rewind");
+            case TraceEvent.AgentEnded(var id, var _) -> changed(site.node(id), "interrupted work");
             // This is noted while the directories are being exchanged.
-            case Happening.DataReplaced(var id, var how, var _) ->
+            case TraceEvent.DataReplaced(var id, var how, var _) ->
                 sites.time.afterNanos(0, () -> dataReplaced(site.node(id), how));
             default -> {}
         }
     }
 
-    private void acknowledged(World site, Happening.WriteAcknowledged write) {
+    private void acknowledged(World site, TraceEvent.WriteAcknowledged write) {
         var primary = site.node(write.by());
         if (newPrimaries.remove(write.by())) {
             judgePrimary(site, primary);
@@ -142,7 +142,7 @@ final class AcknowledgedCommits {
         var commit = new Commit(site, write.by(), primary.postgres().readersOf(write.end()));
         commits.add(commit);
         if (replaced.contains(write.by())) {
-            giveUp(commit);
+            allowDiscard(commit);
         }
     }
 
@@ -158,7 +158,7 @@ final class AcknowledgedCommits {
             }
             case SiteRoleChanged changed
             when changed.record().role() == SiteRole.WRITABLE ->
-                site.state().leader().ifPresent(leader -> giveUpLeftOut(site, site.node(leader.instance())));
+                site.state().leader().ifPresent(leader -> allowDiscardOfLeftOut(site, site.node(leader.instance())));
             case PromotionStarted started ->
                 site.all().stream()
                         .filter(node -> !node.instance().equals(started.leader())
@@ -191,7 +191,7 @@ final class AcknowledgedCommits {
                         || (isUnbounded && commit.site == site)
                         || from.filter(commit::isOn).isPresent());
         var mayLose = site.bounds.rpoBytes() > 0 || isForced(started.evidence());
-        giveUpLeftOut(site, to);
+        allowDiscardOfLeftOut(site, to);
         candidates.add(started.to());
         replaced.remove(started.to());
         awaited.put(site.spec.name(), started.to());
@@ -200,18 +200,18 @@ final class AcknowledgedCommits {
             started.from().ifPresent(replaced::add);
         } else if (site.state().isStandby() && started.possibleLoss().isEmpty()) {
             theirs.filter(commit -> !commit.isOn(to) && (mayLose || commit.site != site))
-                    .forEach(commit -> giveUpIn(site, commit));
+                    .forEach(commit -> allowDiscardIn(site, commit));
         } else if (mayLose) {
-            theirs.filter(commit -> !commit.isOn(to)).forEach(this::giveUp);
+            theirs.filter(commit -> !commit.isOn(to)).forEach(this::allowDiscard);
             started.from().filter(id -> !id.equals(started.to())).ifPresent(replaced::add);
             replaced.addAll(former);
         }
     }
 
-    private void giveUpLeftOut(World site, Node successor) {
+    private void allowDiscardOfLeftOut(World site, Node successor) {
         commits.stream()
                 .filter(commit -> commit.leftOut && commit.site == site && !commit.isOn(successor))
-                .forEach(this::giveUp);
+                .forEach(this::allowDiscard);
     }
 
     private static boolean isForced(List<Evidence> evidence) {
@@ -225,12 +225,12 @@ final class AcknowledgedCommits {
             case ClusterCommand.Reinit(var id) -> {
                 condemned.add(id);
                 if (site.state().isLedBy(id)) {
-                    onlyAt(site, List.of(site.node(id))).forEach(commit -> giveUpIn(site, commit));
+                    onlyAt(site, List.of(site.node(id))).forEach(commit -> allowDiscardIn(site, commit));
                 }
             }
             case ClusterCommand.RemoveCluster(var deleteData) when deleteData -> condemned.addAll(site.nodes.keySet());
             case ClusterCommand.Site(SiteRequest.Rejoin _, var _) ->
-                onlyAt(site, site.all()).forEach(this::giveUp);
+                onlyAt(site, site.all()).forEach(this::allowDiscard);
             default -> {}
         }
     }
@@ -243,13 +243,13 @@ final class AcknowledgedCommits {
                         && upstream.filter(commit::isOn).isEmpty());
     }
 
-    private void giveUp(Commit commit) {
-        sites.both.forEach(site -> giveUpIn(site, commit));
+    private void allowDiscard(Commit commit) {
+        sites.both.forEach(site -> allowDiscardIn(site, commit));
     }
 
-    private static void giveUpIn(World site, Commit commit) {
-        commit.givenUpIn.add(site.spec.name());
-        commit.excused |= commit.site == site;
+    private static void allowDiscardIn(World site, Commit commit) {
+        commit.discardableIn.add(site.spec.name());
+        commit.mayBeMissing |= commit.site == site;
     }
 
     private void dataReplaced(Node node, String how) {
@@ -257,12 +257,12 @@ final class AcknowledgedCommits {
         if (how.equals("restore")) {
             restores.getOrDefault(id, List.of()).stream()
                     .filter(commit -> !commit.isOn(node))
-                    .forEach(this::giveUp);
+                    .forEach(this::allowDiscard);
             restores.remove(id);
         } else if (condemned.remove(id)) {
             commits.removeIf(this::hasVanished);
             // Another cluster may have them still.
-            commits.forEach(commit -> commit.excused |= how.equals("deleted") && commit.site.nodes.containsKey(id));
+            commits.forEach(commit -> commit.mayBeMissing |= how.equals("deleted") && commit.site.nodes.containsKey(id));
         }
         changed(node, how);
     }
@@ -275,7 +275,7 @@ final class AcknowledgedCommits {
         var id = node.instance();
         var vanished = commits.stream().filter(this::hasVanished).toList();
         var unnamed = vanished.stream()
-                .filter(commit -> !commit.givenUpIn.contains(id.cluster()))
+                .filter(commit -> !commit.discardableIn.contains(id.cluster()))
                 .filter(commit -> commit.site.nodes.containsKey(id) || !missedPromotion.contains(id))
                 .toList();
         if (!unnamed.isEmpty() && !condemned.contains(id)) {
@@ -290,7 +290,7 @@ final class AcknowledgedCommits {
     /** With {@code --force} a primary may go on without commits, which then stay where they are. */
     private void judgePrimary(World site, Node primary) {
         var missing = commits.stream()
-                .filter(commit -> commit.site == site && !commit.excused && !commit.isOn(primary))
+                .filter(commit -> commit.site == site && !commit.mayBeMissing && !commit.isOn(primary))
                 .toList();
         if (!forced.remove(site.spec.name()) && !missing.isEmpty()) {
             violations.accept(
@@ -298,7 +298,7 @@ final class AcknowledgedCommits {
                     "%s acknowledges writes without %s, which no decision or consent names"
                             .formatted(primary.instance(), words(missing)));
         }
-        missing.forEach(commit -> commit.excused = true);
+        missing.forEach(commit -> commit.mayBeMissing = true);
     }
 
     private static String words(List<Commit> some) {

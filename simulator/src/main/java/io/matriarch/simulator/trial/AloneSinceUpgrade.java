@@ -46,7 +46,7 @@ final class AloneSinceUpgrade {
     private static boolean couldAcknowledge(InstanceId id, ClusterState state) {
         return !state.isLedBy(id)
                 && state.instance(id)
-                        .filter(member -> member.spec().mayAcknowledge()
+                        .filter(member -> member.spec().mayBeSynchronous()
                                 && member.spec()
                                         .patroni()
                                         .replicatefrom()

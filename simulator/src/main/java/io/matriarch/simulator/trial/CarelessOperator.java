@@ -8,7 +8,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -27,8 +27,8 @@ final class CarelessOperator {
     private static final Pattern COMMAND = Pattern.compile("`matriarch ([^`]+)`");
 
     final World site;
-    final Injection injection;
-    private final Person person;
+    final FaultInjector injection;
+    private final SimulatedOperator operator;
     private final UpstreamSpec otherCluster;
     private final List<ClusterSpec> earlier = new ArrayList<>();
     private final Runnable emptyJournal;
@@ -38,8 +38,8 @@ final class CarelessOperator {
 
     CarelessOperator(AkkaRuntime runtime, TwoSites sites, World site) {
         this.site = site;
-        injection = new Injection(site);
-        person = new Person(runtime, site);
+        injection = new FaultInjector(site);
+        operator = new SimulatedOperator(runtime, site);
         inventory = site.spec;
         otherCluster = TwoSites.primaryPort(sites.other(site).spec);
         emptyJournal = site.backUpJournal();
@@ -47,7 +47,7 @@ final class CarelessOperator {
     }
 
     boolean give(ClusterCommand command) {
-        return person.answerTo(command) instanceof CommandAnswer.Accepted;
+        return operator.answerTo(command) instanceof CommandAnswer.Accepted;
     }
 
     void applyAgain() {
@@ -66,7 +66,7 @@ final class CarelessOperator {
     }
 
     void applyUpstream() {
-        apply(with(inventory.settings().withInterior(Interior.NONE.from(otherCluster))));
+        apply(with(inventory.settings().withInterior(DatabaseSettings.NONE.from(otherCluster))));
     }
 
     void promote() {
@@ -88,7 +88,7 @@ final class CarelessOperator {
     }
 
     private ClusterSpec withoutUpstream() {
-        return with(inventory.settings().withInterior(Interior.NONE));
+        return with(inventory.settings().withInterior(DatabaseSettings.NONE));
     }
 
     private ClusterSpec with(ClusterSettings settings) {
@@ -105,7 +105,7 @@ final class CarelessOperator {
     /** Waits for the end, as the command line does. */
     void remove(boolean deleteData) {
         if (give(new ClusterCommand.RemoveCluster(deleteData))) {
-            person.runUntil(REMOVAL, () -> site.state().lifecycle() == Lifecycle.REMOVED);
+            operator.runUntil(REMOVAL, () -> site.state().lifecycle() == Lifecycle.REMOVED);
         }
     }
 
@@ -113,7 +113,7 @@ final class CarelessOperator {
     void rebuild() {
         TwoSites.primary(site).ifPresent(primary -> {
             var restoreOn = primary.postgres().archive();
-            person.runUntil(Duration.ofSeconds(2), () -> false);
+            operator.runUntil(Duration.ofSeconds(2), () -> false);
             remove(true);
             restoreOn.accept(site.all().iterator().next().postgres());
             inventory = withoutUpstream();
@@ -146,7 +146,7 @@ final class CarelessOperator {
                 && state.instances().size() == site.nodes.size()) {
             return;
         }
-        if (person.answerTo(new ClusterCommand.Apply(inventory)) instanceof CommandAnswer.Refused refused
+        if (operator.answerTo(new ClusterCommand.Apply(inventory)) instanceof CommandAnswer.Refused refused
                 && refused.refusal().sentence().contains("take pg_upstream out")) {
             promote();
         }
@@ -164,7 +164,7 @@ final class CarelessOperator {
     }
 
     private Stream<ClusterView.Row> rows() {
-        return Stream.ofNullable(person.looks()).flatMap(view -> view.rows().stream());
+        return Stream.ofNullable(operator.list()).flatMap(view -> view.rows().stream());
     }
 
     /** The commands that the notes of {@code list} offer. */

@@ -10,13 +10,13 @@ import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.EndlessException;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,19 +34,19 @@ import java.util.stream.Collectors;
  * whole: by themselves if nothing was done that can leave a loss to consent to, and otherwise with what {@code list} advises.
  */
 final class CarelessTrial {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
 
     private final AkkaRuntime runtime;
     private final FaultPlan plan;
-    private final Chance chance;
+    private final RandomSource randomSource;
     private final TwoSites sites;
     private final boolean paired;
     private final List<CarelessOperator> operators;
     private final Coverage coverage = new Coverage();
     private final List<Violation> violations = new ArrayList<>();
     private final Map<ClusterName, Long> lastWriteNanos = new TreeMap<>();
-    private final Person waiting;
+    private final SimulatedOperator waiting;
     private CarelessOperator current;
     private boolean mayNeedConsent;
     private int faultsOnHosts;
@@ -61,19 +61,19 @@ final class CarelessTrial {
             History.Listener... extra) {
         this.runtime = runtime;
         this.plan = plan;
-        chance = new Chance(seed);
+        randomSource = new RandomSource(seed);
         paired = plan.commands().contains(OperatorCommand.WITH_TWO_SITES);
-        sites = new TwoSites(runtime, settings, plan, chance, new History(runtime.time(), precision));
+        sites = new TwoSites(runtime, settings, plan, randomSource, new History(runtime.time(), precision));
         List.of(extra).forEach(sites.history::listen);
         operators = sites.both.stream()
                 .limit(paired || plan.commands().contains(OperatorCommand.WITH_STANDBY_CLUSTER) ? 2 : 1)
                 .map(site -> new CarelessOperator(runtime, sites, site))
                 .toList();
         current = operators.getFirst();
-        waiting = new Person(runtime, current.site);
+        waiting = new SimulatedOperator(runtime, current.site);
         for (var site : sites.both) {
             site.history.listen(coverage);
-            site.history.listen((at, happening) -> on(site, at, happening));
+            site.history.listen((at, traceEvent) -> on(site, at, traceEvent));
         }
     }
 
@@ -91,14 +91,14 @@ final class CarelessTrial {
             }
             pass(BETWEEN_LOOKS);
             operators.forEach(operator -> operator.injection.heal());
-            sites.history.note(new Happening.Healed());
+            sites.history.note(new TraceEvent.Healed());
             makeWhole();
         } catch (EndlessException endless) {
             violated(Invariant.NO_FLAPPING, "livelock: " + endless.getMessage());
         }
         sites.end();
         return new TrialResult(
-                chance.seed(),
+                randomSource.seed(),
                 plan,
                 violations,
                 List.of(),
@@ -109,12 +109,12 @@ final class CarelessTrial {
                 sites.counts(coverage));
     }
 
-    private void on(World site, long at, Happening happening) {
-        switch (happening) {
-            case Happening.WriteAcknowledged _ -> lastWriteNanos.put(site.spec.name(), at);
-            case Happening.FaultBegan began when began.fault().fault() instanceof Fault.OnNodes -> faultsOnHosts++;
-            case Happening.FaultEnded ended when ended.fault().fault() instanceof Fault.OnNodes -> faultsOnHosts--;
-            case Happening.OrchestratorEnded _ ->
+    private void on(World site, long at, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged _ -> lastWriteNanos.put(site.spec.name(), at);
+            case TraceEvent.FaultBegan began when began.fault().fault() instanceof Fault.OnNodes -> faultsOnHosts++;
+            case TraceEvent.FaultEnded ended when ended.fault().fault() instanceof Fault.OnNodes -> faultsOnHosts--;
+            case TraceEvent.OrchestratorEnded _ ->
                 site.orchestrators.failures().forEach(why -> violated(Invariant.NOTHING_BREAKS, why));
             default -> {}
         }
@@ -133,7 +133,7 @@ final class CarelessTrial {
         for (var operator : operators) {
             operator.site.orchestrators.start();
             operator.applyAgain();
-            waiting.runUntil(PATIENCE, () -> isWhole(operator.site));
+            waiting.runUntil(TIMEOUT, () -> isWhole(operator.site));
         }
         operators.forEach(operator -> operator.site.clients.start());
         // A new cluster has its synchronous standbys by then.
@@ -144,8 +144,8 @@ final class CarelessTrial {
 
     private void take(PlannedFault step) {
         if (step.fault() instanceof Fault.Command(var command)) {
-            current.site.history.note(new Happening.FaultBegan(step, ""));
-            give(command, chance.of("step " + step.at()));
+            current.site.history.note(new TraceEvent.FaultBegan(step, ""));
+            give(command, randomSource.of("step " + step.at()));
             return;
         }
         if (step.fault() instanceof Fault.KeysDeleted) {
@@ -273,7 +273,7 @@ final class CarelessTrial {
 
     /** Advice is followed once it has been shown twice in a row. */
     private void makeWhole() {
-        var random = chance.of("advice");
+        var random = randomSource.of("advice");
         var healed = now();
         var shown = new TreeMap<ClusterName, List<ClusterCommand>>();
         while (violations.isEmpty() || shown.isEmpty()) {
@@ -282,7 +282,7 @@ final class CarelessTrial {
             if (waiting.runUntil(BETWEEN_LOOKS, () -> areWhole() && haveWrittenSince(since))) {
                 return;
             }
-            if (now() - healed > PATIENCE.toNanos()) {
+            if (now() - healed > TIMEOUT.toNanos()) {
                 violated(Invariant.CONVERGES_AFTER_HEALING, "the advice has not made the clusters whole: " + list());
             }
             if (mayNeedConsent

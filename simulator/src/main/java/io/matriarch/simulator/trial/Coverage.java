@@ -9,7 +9,7 @@ import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
 import java.util.List;
@@ -22,74 +22,74 @@ public final class Coverage implements History.Listener {
     private final TreeMap<String, Integer> counts = new TreeMap<>();
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        switch (happening) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
             // Each site is counted by its own history.
-            case Happening.AtSite _, Happening.BetweenSites _ -> {}
+            case TraceEvent.AtSite _, TraceEvent.BetweenSites _ -> {}
             // The most frequent events come first.
-            case Happening.WriteAcknowledged _, Happening.Heard _ -> {}
-            case Happening.FaultBegan began ->
+            case TraceEvent.WriteAcknowledged _, TraceEvent.Heard _ -> {}
+            case TraceEvent.FaultBegan began ->
                 count("fault " + began.fault().fault().word());
-            case Happening.EventPersisted persisted -> onEvent(persisted.event());
-            case Happening.WorkBegun begun ->
+            case TraceEvent.EventPersisted persisted -> onEvent(persisted.event());
+            case TraceEvent.WorkBegun begun ->
                 count("work " + begun.work().getClass().getSimpleName());
-            case Happening.FenceEnded ended ->
+            case TraceEvent.FenceEnded ended ->
                 count("fence " + ended.outcome().getClass().getSimpleName());
-            case Happening.PersistFailed failed ->
+            case TraceEvent.PersistFailed failed ->
                 count(failed.committed() ? "journal committed and said failed" : "journal failed");
-            case Happening.OrchestratorStarted _ -> count("orchestrator started");
-            case Happening.AgentStarted _ -> count("agent started");
-            case Happening.DeadmanReplaced _ -> count("deadman replaced");
-            case Happening.KillOrdered killed -> count("killed by " + killed.by());
-            case Happening.CanaryAcknowledged _ -> count("canary acknowledged");
-            case Happening.AppealTold(var by, var appeal) ->
+            case TraceEvent.OrchestratorStarted _ -> count("orchestrator started");
+            case TraceEvent.AgentStarted _ -> count("agent started");
+            case TraceEvent.DeadmanReplaced _ -> count("deadman replaced");
+            case TraceEvent.KillOrdered killed -> count("killed by " + killed.by());
+            case TraceEvent.CanaryAcknowledged _ -> count("canary acknowledged");
+            case TraceEvent.AppealTold(var by, var appeal) ->
                 count(by.equals(appeal.leader()) ? "appeal without etcd" : "consent to an appeal");
-            case Happening.AgentDecided(var _, var entry) ->
+            case TraceEvent.AgentDecided(var _, var entry) ->
                 count(entry.events().isEmpty() ? "decider key acquired by an agent" : "decision of an agent");
-            case Happening.WalDiscarded _ -> count("WAL discarded");
-            case Happening.WriteFailed _,
-                    Happening.WriteUnknown _,
-                    Happening.Routed _,
-                    Happening.BecameWritable _,
-                    Happening.DeadlineWaived _,
-                    Happening.CommitHeld _,
-                    Happening.CeasedToBeWritable _,
-                    Happening.ServerEnded _,
-                    Happening.StreamingBegan _,
-                    Happening.StreamingEnded _,
-                    Happening.ForksMixed _,
-                    Happening.WalLost _,
-                    Happening.DataReplaced _,
-                    Happening.LeftoverDeleted _,
-                    Happening.WalKept _,
-                    Happening.WorkEnded _,
-                    Happening.JournalRead _,
-                    Happening.JournalReplaced _,
-                    Happening.LinkSought _,
-                    Happening.PledgeSaved _,
-                    Happening.DeadlineUnproven _,
-                    Happening.WritesUnguarded _,
-                    Happening.AgentRestless _,
-                    Happening.CopyActed _,
-                    Happening.AgentEnded _,
-                    Happening.DeadmanKilled _,
-                    Happening.KeyTaken _,
-                    Happening.KeyGone _,
-                    Happening.EpochRecorded _,
-                    Happening.ChangeOverlooked _,
-                    Happening.DeciderChanged _,
-                    Happening.StateStored _,
-                    Happening.StandbysRecorded _,
-                    Happening.OrchestratorEnded _,
-                    Happening.Told _,
-                    Happening.FenceBegun _,
-                    Happening.BoundsDeclared _,
-                    Happening.CommandGiven _,
-                    Happening.CommandAnswered _,
-                    Happening.Built _,
-                    Happening.FaultEnded _,
-                    Happening.Healed _,
-                    Happening.TrialEnded _ -> {}
+            case TraceEvent.WalDiscarded _ -> count("WAL discarded");
+            case TraceEvent.WriteFailed _,
+                    TraceEvent.WriteUnknown _,
+                    TraceEvent.Routed _,
+                    TraceEvent.BecameWritable _,
+                    TraceEvent.DeadlineWaived _,
+                    TraceEvent.CommitHeld _,
+                    TraceEvent.CeasedToBeWritable _,
+                    TraceEvent.ServerEnded _,
+                    TraceEvent.StreamingBegan _,
+                    TraceEvent.StreamingEnded _,
+                    TraceEvent.ForksMixed _,
+                    TraceEvent.WalLost _,
+                    TraceEvent.DataReplaced _,
+                    TraceEvent.LeftoverDeleted _,
+                    TraceEvent.WalKept _,
+                    TraceEvent.WorkEnded _,
+                    TraceEvent.JournalRead _,
+                    TraceEvent.JournalReplaced _,
+                    TraceEvent.LinkSought _,
+                    TraceEvent.PledgeSaved _,
+                    TraceEvent.DeadlineUnproven _,
+                    TraceEvent.WritesUnguarded _,
+                    TraceEvent.AgentRestless _,
+                    TraceEvent.CopyActed _,
+                    TraceEvent.AgentEnded _,
+                    TraceEvent.DeadmanKilled _,
+                    TraceEvent.KeyTaken _,
+                    TraceEvent.KeyGone _,
+                    TraceEvent.EpochRecorded _,
+                    TraceEvent.ChangeOverlooked _,
+                    TraceEvent.DeciderChanged _,
+                    TraceEvent.StateStored _,
+                    TraceEvent.StandbysRecorded _,
+                    TraceEvent.OrchestratorEnded _,
+                    TraceEvent.Told _,
+                    TraceEvent.FenceBegun _,
+                    TraceEvent.BoundsDeclared _,
+                    TraceEvent.CommandGiven _,
+                    TraceEvent.CommandAnswered _,
+                    TraceEvent.Built _,
+                    TraceEvent.FaultEnded _,
+                    TraceEvent.Healed _,
+                    TraceEvent.TrialEnded _ -> {}
         }
     }
 
@@ -139,7 +139,7 @@ public final class Coverage implements History.Listener {
     /** Adds the exemptions that those checkers have counted. */
     SortedMap<String, Integer> countsWith(List<Checkers> checkers) {
         var all = new TreeMap<>(counts);
-        checkers.forEach(each -> each.excused()
+        checkers.forEach(each -> each.exempted()
                 .forEach((reason, often) -> all.merge(TrialResult.EXCUSED + reason, often, Integer::sum)));
         return all;
     }

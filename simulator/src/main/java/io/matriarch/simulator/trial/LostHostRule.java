@@ -13,7 +13,7 @@ import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.sla.Outage;
@@ -52,13 +52,13 @@ final class LostHostRule implements History.Listener {
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.EventPersisted persisted) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.EventPersisted persisted) {
             alone.on(atNanos, persisted.event(), world.state());
         }
-        if (happening instanceof Happening.FaultBegan(var planned, var victims)
+        if (traceEvent instanceof TraceEvent.FaultBegan(var planned, var victims)
                 && !(planned.fault() instanceof Fault.Command || planned.fault() instanceof Fault.OrchestratorsBack)) {
-            hits.add(new Hit(atNanos, planned.fault(), Exits.phase(world)));
+            hits.add(new Hit(atNanos, planned.fault(), ExitOperator.phase(world)));
             var state = world.state();
             wasHandsOff |= state.handsOff().isPresent();
             lostNeededStandbyInRelease |= state.handover()
@@ -68,25 +68,25 @@ final class LostHostRule implements History.Listener {
                             == state.standbys().standbys().size()
                     && state.standbys().standbys().stream()
                             .anyMatch(id -> id.value().equals(victims));
-        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, HandoverEnded _)
+        } else if (traceEvent instanceof TraceEvent.EventPersisted(var _, var _, var _, HandoverEnded _)
                 && lostNeededStandbyInRelease) {
             releaseEndedNanos = Math.min(releaseEndedNanos, atNanos);
-        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, FailoverStarted started)) {
+        } else if (traceEvent instanceof TraceEvent.EventPersisted(var _, var _, var _, FailoverStarted started)) {
             hasRestored = started.restored().isPresent();
-        } else if (happening instanceof Happening.EventPersisted(var _, var _, var _, InstanceJoined _)) {
+        } else if (traceEvent instanceof TraceEvent.EventPersisted(var _, var _, var _, InstanceJoined _)) {
             hasRestored = false;
-        } else if (happening instanceof Happening.CommandGiven(ClusterCommand.Resume _)) {
+        } else if (traceEvent instanceof TraceEvent.CommandGiven(ClusterCommand.Resume _)) {
             hasAbortedAnAdoption |= world.state()
                     .handover()
                     .filter(handover -> handover.kind().adopts())
                     .isPresent();
-        } else if (happening instanceof Happening.StandbysRecorded recorded) {
+        } else if (traceEvent instanceof TraceEvent.StandbysRecorded recorded) {
             isSetChanging = !recorded.record().former().isEmpty();
             hasAbortedAnAdoption &= isSetChanging;
             if (!recorded.record().inForce().contains(StandbySet.NONE)) {
                 alone.end();
             }
-        } else if (happening instanceof Happening.BecameWritable became) {
+        } else if (traceEvent instanceof TraceEvent.BecameWritable became) {
             fallbackHasRun |= world.state()
                     .majorUpgrade()
                     .flatMap(upgrade -> upgrade.plan().fallback())

@@ -26,7 +26,7 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.simulator.fault.Moment;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import java.util.Optional;
 
 /** Maps a trace event to the trigger that faults can wait for. */
@@ -34,16 +34,16 @@ final class Moments {
 
     private Moments() {}
 
-    static Optional<Moment> of(Happening happening) {
-        return switch (happening) {
-            case Happening.PledgeSaved _ -> Optional.of(Moment.PLEDGED);
-            case Happening.CeasedToBeWritable _ -> Optional.of(Moment.WRITES_ENDED);
-            case Happening.KeyGone _ -> Optional.of(Moment.KEY_GONE);
-            case Happening.KeyTaken _ -> Optional.of(Moment.KEY_TAKEN);
-            case Happening.BecameWritable _ -> Optional.of(Moment.PROMOTED);
-            case Happening.StreamingBegan _ -> Optional.of(Moment.STREAMING);
-            case Happening.EventPersisted persisted -> of(persisted.event());
-            case Happening.AgentDecided(var _, var entry) ->
+    static Optional<Moment> of(TraceEvent traceEvent) {
+        return switch (traceEvent) {
+            case TraceEvent.PledgeSaved _ -> Optional.of(Moment.PLEDGED);
+            case TraceEvent.CeasedToBeWritable _ -> Optional.of(Moment.WRITES_ENDED);
+            case TraceEvent.KeyGone _ -> Optional.of(Moment.KEY_GONE);
+            case TraceEvent.KeyTaken _ -> Optional.of(Moment.KEY_TAKEN);
+            case TraceEvent.BecameWritable _ -> Optional.of(Moment.PROMOTED);
+            case TraceEvent.StreamingBegan _ -> Optional.of(Moment.STREAMING);
+            case TraceEvent.EventPersisted persisted -> of(persisted.event());
+            case TraceEvent.AgentDecided(var _, var entry) ->
                 entry.events().isEmpty()
                         ? Optional.of(Moment.DECIDER_ACQUIRED)
                         : of(entry.events().getLast());

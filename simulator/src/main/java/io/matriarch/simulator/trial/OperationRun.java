@@ -15,14 +15,14 @@ import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Checkers;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.sla.Outages;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,11 +46,11 @@ final class OperationRun {
 
     private final AkkaRuntime runtime;
     private final World world;
-    private final Injection injection;
+    private final FaultInjector injection;
     private final Checkers checkers;
     private final Consumer<Violation> sink;
-    private final Person person;
-    private final Exits exits;
+    private final SimulatedOperator operator;
+    private final ExitOperator exits;
     private final LostHostRule rule;
     private long writtenNanos;
     private long disturbedNanos;
@@ -64,7 +64,7 @@ final class OperationRun {
     OperationRun(
             AkkaRuntime runtime,
             World world,
-            Injection injection,
+            FaultInjector injection,
             Checkers checkers,
             long seed,
             Consumer<Violation> sink) {
@@ -73,8 +73,8 @@ final class OperationRun {
         this.injection = injection;
         this.checkers = checkers;
         this.sink = sink;
-        person = new Person(runtime, world);
-        exits = new Exits(person, world, new Chance(seed).of("exits"), this::stuck);
+        operator = new SimulatedOperator(runtime, world);
+        exits = new ExitOperator(operator, world, new RandomSource(seed).of("exits"), this::stuck);
         rule = new LostHostRule(world);
     }
 
@@ -87,25 +87,25 @@ final class OperationRun {
         injection.heal();
         if (!isRemoved()) {
             makeWhole();
-            person.runUntil(LONGEST_RETRY, world::isWhole);
+            operator.runUntil(LONGEST_RETRY, world::isHealthy);
         }
-        world.history.note(new Happening.Healed());
+        world.history.note(new TraceEvent.Healed());
         pass(isRemoved() ? STEP : AFTER_HEALING);
     }
 
-    private void hear(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.WriteAcknowledged write when !write.local() -> writtenNanos = atNanos;
-            case Happening.FaultBegan _, Happening.FaultEnded _ -> disturbedNanos = atNanos;
-            case Happening.EventPersisted(var _, var _, var _, HandoverProgressed step) ->
+    private void hear(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged write when !write.local() -> writtenNanos = atNanos;
+            case TraceEvent.FaultBegan _, TraceEvent.FaultEnded _ -> disturbedNanos = atNanos;
+            case TraceEvent.EventPersisted(var _, var _, var _, HandoverProgressed step) ->
                 leftToOperator |= step.instance().isPresent() && step.problem().isPresent();
-            case Happening.EventPersisted(var _, var _, var _, ClusterRemovalStarted _) -> rule.helped();
-            case Happening.CommandAnswered(ClusterCommand.RemoveCluster _, var accepted, var _) ->
+            case TraceEvent.EventPersisted(var _, var _, var _, ClusterRemovalStarted _) -> rule.helped();
+            case TraceEvent.CommandAnswered(ClusterCommand.RemoveCluster _, var accepted, var _) ->
                 leftToOperator |= accepted;
-            case Happening.EventPersisted(var _, var _, var _, MajorUpgradeStepEnded step) ->
+            case TraceEvent.EventPersisted(var _, var _, var _, MajorUpgradeStepEnded step) ->
                 filesLeft |= step.result().step() == UpgradeStep.CLEAN
                         && step.result().failure().isPresent();
-            case Happening.EventPersisted(var _, var _, var _, MajorUpgradeAdvanced next) ->
+            case TraceEvent.EventPersisted(var _, var _, var _, MajorUpgradeAdvanced next) ->
                 filesLeft |= next.summary().contains("directories stay");
             default -> {}
         }
@@ -120,7 +120,7 @@ final class OperationRun {
             if (round == 0 && !isServing() && !isRemoved() && rule.applies()) {
                 rule.exemption()
                         .ifPresentOrElse(
-                                why -> checkers.excuse(Invariant.OUTAGE_WITHIN_RTO, why),
+                                why -> checkers.exempt(Invariant.OUTAGE_WITHIN_RTO, why),
                                 () -> violated(
                                         Invariant.OUTAGE_WITHIN_RTO,
                                         "O3: writes need an operator in %s, with at most one host lost"
@@ -176,15 +176,15 @@ final class OperationRun {
         return state.lifecycle() == Lifecycle.MANAGED
                 && state.paused()
                 && state.handover().isEmpty()
-                && person.answerTo(new ClusterCommand.Resume()) instanceof CommandAnswer.Accepted;
+                && operator.answerTo(new ClusterCommand.Resume()) instanceof CommandAnswer.Accepted;
     }
 
     /** O2: with every host back, nothing is left over. A released cluster is adopted again, and a removed member is added again. */
     private void makeWhole() {
         attend();
         if (isReleased()) {
-            person.within(rule.limit(), "Patroni has a whole cluster", world::isWhole)
-                    .or(() -> person.accepted(new ClusterCommand.Adopt(world.spec, true)))
+            operator.within(rule.limit(), "Patroni has a whole cluster", world::isHealthy)
+                    .or(() -> operator.accepted(new ClusterCommand.Adopt(world.spec, true)))
                     .ifPresent(this::stuck);
             attend();
         }
@@ -192,7 +192,7 @@ final class OperationRun {
                 .majorUpgrade()
                 .filter(upgrade -> upgrade.phase() == UpgradePhase.UNCONFIRMED)
                 .isPresent()) {
-            person.accepted(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm()))
+            operator.accepted(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm()))
                     .ifPresent(this::stuck);
             attend();
         }
@@ -202,7 +202,7 @@ final class OperationRun {
             if (world.state().instance(member.id()).isEmpty()) {
                 // Its data may be of the other major version.
                 injection.happen(PlannedFault.at(Duration.ZERO, new Fault.DataLost(Target.STANDBY)), List.of(node));
-                person.accepted(new ClusterCommand.AddInstance(member)).ifPresent(this::stuck);
+                operator.accepted(new ClusterCommand.AddInstance(member)).ifPresent(this::stuck);
             } else if (node.postgres().files().hasLeftovers() && !filesLeft) {
                 stuck("O2: the upgrade has left files on " + member.id());
             }
@@ -222,7 +222,7 @@ final class OperationRun {
         if (outage.total().compareTo(rule.limit()) > 0) {
             rule.exemptionAt(outage.beganNanos() + outage.total().toNanos())
                     .ifPresentOrElse(
-                            why -> checkers.excuse(Invariant.OUTAGE_WITHIN_RTO, why),
+                            why -> checkers.exempt(Invariant.OUTAGE_WITHIN_RTO, why),
                             () -> violated(
                                     Invariant.OUTAGE_WITHIN_RTO,
                                     "O3: one host lost in %s stopped writes for %d s"

@@ -11,7 +11,7 @@ import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.protocol.spec.RestartScope;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.spec.Schedule;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -39,7 +39,7 @@ record PlannedCommands(World world) {
             return world.all().stream().allMatch(node -> node.handover().canReturnToPatroni());
         }
         if (name == OperatorCommand.ADOPT) {
-            return isManaged || (world.patroni.isInCharge() && world.isWhole());
+            return isManaged || (world.patroni.isInCharge() && world.isHealthy());
         }
         if (name == OperatorCommand.ADD_INSTANCE || name == OperatorCommand.APPLY) {
             // An agent rightly refuses a removed member's data of another major version.
@@ -97,7 +97,7 @@ record PlannedCommands(World world) {
             case CONFIRM -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
             case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
             case BACKUP -> new ClusterCommand.Backup(BackupType.FULL);
-            case RESTORE -> new ClusterCommand.Restore(Optional.empty(), Restoration.to(new RecoveryTarget.EndOfWal()));
+            case RESTORE -> new ClusterCommand.Restore(Optional.empty(), RestoreSpec.to(new RecoveryTarget.EndOfWal()));
             case CHECK -> job(new SideJob.Check());
             case DRILL -> job(new DrillHistory(world.state()).next());
             case BRANCH -> job(new SideJob.Branch(Optional.empty(), SCHEDULED_IN, Optional.empty()));

@@ -6,7 +6,7 @@ import io.matriarch.protocol.internal.site.SiteSwitch.Phase;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class SiteFaults {
 
     private final TwoSites sites;
     private final RandomGenerator random;
-    private final List<Injection> injections;
+    private final List<FaultInjector> injections;
     private final Map<Phase, List<Runnable>> waiting = new EnumMap<>(Phase.class);
     private long busyUntilNanos;
     private boolean struck;
@@ -51,9 +51,9 @@ final class SiteFaults {
     SiteFaults(TwoSites sites, RandomGenerator random) {
         this.sites = sites;
         this.random = random;
-        injections = sites.both.stream().map(Injection::new).toList();
-        sites.both.forEach(site -> site.history.listen((_, happening) -> {
-            if (happening instanceof Happening.EventPersisted persisted
+        injections = sites.both.stream().map(FaultInjector::new).toList();
+        sites.both.forEach(site -> site.history.listen((_, traceEvent) -> {
+            if (traceEvent instanceof TraceEvent.EventPersisted persisted
                     && persisted.event() instanceof SiteSwitchAdvanced advanced) {
                 Optional.ofNullable(waiting.remove(advanced.step().phase()))
                         .ifPresent(due -> due.forEach(action -> after(upTo(MOST_DELAY_MILLIS), action)));
@@ -191,6 +191,6 @@ final class SiteFaults {
     /** No further one begins, and a host that was lost for good is back. */
     void heal() {
         waiting.clear();
-        injections.forEach(Injection::heal);
+        injections.forEach(FaultInjector::heal);
     }
 }

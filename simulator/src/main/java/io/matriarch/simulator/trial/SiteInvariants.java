@@ -5,7 +5,7 @@ import io.matriarch.protocol.event.SiteRoleChanged;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.EndlessException;
@@ -52,7 +52,7 @@ final class SiteInvariants {
     SiteInvariants(TwoSites sites) {
         this.sites = sites;
         sites.check(this::violated);
-        sites.both.forEach(site -> site.history.listen((at, happening) -> on(site, at, happening)));
+        sites.both.forEach(site -> site.history.listen((at, traceEvent) -> on(site, at, traceEvent)));
     }
 
     void violated(Invariant invariant, String what) {
@@ -61,10 +61,10 @@ final class SiteInvariants {
         }
     }
 
-    private void on(World site, long at, Happening happening) {
-        switch (happening) {
-            case Happening.WriteAcknowledged write -> acknowledged(site, at, write);
-            case Happening.BecameWritable became -> {
+    private void on(World site, long at, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged write -> acknowledged(site, at, write);
+            case TraceEvent.BecameWritable became -> {
                 unchecked.add(became.instance());
                 TwoSites.primary(sites.other(site))
                         .filter(_ -> givenUp == null)
@@ -72,7 +72,7 @@ final class SiteInvariants {
                                 Invariant.ONE_WRITABLE_SITE,
                                 "%s becomes writable beside %s".formatted(became.instance(), other.instance())));
             }
-            case Happening.EventPersisted persisted -> {
+            case TraceEvent.EventPersisted persisted -> {
                 if (persisted.event() instanceof SiteRoleChanged changed
                         && changed.record().token().isPresent()
                         && site != givenUp) {
@@ -82,22 +82,22 @@ final class SiteInvariants {
                     throw new EndlessException("%d events were journaled".formatted(events));
                 }
             }
-            case Happening.StandbysRecorded(var record, var _) -> {
+            case TraceEvent.StandbysRecorded(var record, var _) -> {
                 synchronous.remove(site.spec.name());
                 if (!record.inForce().contains(StandbySet.NONE)) {
                     synchronous.add(site.spec.name());
                 }
             }
-            case Happening.AgentStarted(var instance)
+            case TraceEvent.AgentStarted(var instance)
             when !site.node(instance).postgres().isRunning()
                     || site.node(instance).postgres().isFrozen() -> agentStarts.put(instance, at);
-            case Happening.OrchestratorEnded _ ->
+            case TraceEvent.OrchestratorEnded _ ->
                 site.orchestrators.failures().forEach(why -> violated(Invariant.NOTHING_BREAKS, why));
             default -> {}
         }
     }
 
-    private void acknowledged(World site, long at, Happening.WriteAcknowledged write) {
+    private void acknowledged(World site, long at, TraceEvent.WriteAcknowledged write) {
         if (site == givenUp) {
             if (reachableSinceNanos <= Math.max(at - NOTICE_NANOS, agentStarts.getOrDefault(write.by(), 0L))) {
                 violated(

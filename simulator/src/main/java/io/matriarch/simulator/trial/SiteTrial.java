@@ -15,7 +15,7 @@ import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.EndlessException;
 import io.matriarch.simulator.sla.Outage;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 /** A trial of two sites: an operator goes through the plan's commands, one round each, and the pair has to settle after every round. */
 final class SiteTrial {
     /** Counted from the end of the last fault. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration GLANCE = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final List<Phase> SWITCH = List.of(
             Phase.CHECKPOINT,
             Phase.STOPPING,
@@ -47,7 +47,7 @@ final class SiteTrial {
 
     private final AkkaRuntime runtime;
     private final FaultPlan plan;
-    private final Chance chance;
+    private final RandomSource randomSource;
     private final TwoSites sites;
     private final SiteInvariants invariants;
     private final Coverage coverage = new Coverage();
@@ -64,12 +64,12 @@ final class SiteTrial {
             History.Listener... extra) {
         this.runtime = runtime;
         this.plan = plan;
-        chance = new Chance(seed);
-        sites = new TwoSites(runtime, settings, plan, chance, new History(runtime.time(), precision));
+        randomSource = new RandomSource(seed);
+        sites = new TwoSites(runtime, settings, plan, randomSource, new History(runtime.time(), precision));
         List.of(extra).forEach(sites.history::listen);
         sites.both.forEach(site -> site.history.listen(coverage));
         invariants = new SiteInvariants(sites);
-        faults = new SiteFaults(sites, chance.of("before the rounds"));
+        faults = new SiteFaults(sites, randomSource.of("before the rounds"));
         oneInstallation = coin()
                 || plan.commands().contains(OperatorCommand.SITE_SWITCHOVER)
                 || plan.commands().contains(OperatorCommand.SITE_ABORT);
@@ -82,7 +82,7 @@ final class SiteTrial {
             var commands = plan.commands();
             for (var i = 0; i < commands.size(); i++) {
                 faults = new SiteFaults(
-                        sites, chance.of("round " + plan.faults().get(i).at()));
+                        sites, randomSource.of("round " + plan.faults().get(i).at()));
                 round(commands.get(i));
             }
         } catch (Failed recorded) {
@@ -92,7 +92,7 @@ final class SiteTrial {
         }
         sites.end();
         return new TrialResult(
-                chance.seed(),
+                randomSource.seed(),
                 plan,
                 invariants.violations,
                 outages,
@@ -187,7 +187,7 @@ final class SiteTrial {
         insist(sites.other(from), site(new SiteRequest.Check(false)));
         if (oneInFour()) {
             faults.breakLink();
-            pass(GLANCE);
+            pass(POLL_INTERVAL);
         }
         var before = count("event SiteSwitchAdvanced");
         repeat(
@@ -287,7 +287,7 @@ final class SiteTrial {
     }
 
     private boolean accepts(World site, ClusterCommand command) {
-        return new Person(runtime, site).answerTo(command) instanceof CommandAnswer.Accepted;
+        return new SimulatedOperator(runtime, site).answerTo(command) instanceof CommandAnswer.Accepted;
     }
 
     private void insist(World site, ClusterCommand command) {
@@ -308,12 +308,12 @@ final class SiteTrial {
         var calmSince = now();
         while (!isSo.getAsBoolean()) {
             calmSince = faults.areBusy() ? now() : calmSince;
-            if (now() - calmSince > PATIENCE.toNanos()) {
+            if (now() - calmSince > TIMEOUT.toNanos()) {
                 invariants.violated(
                         Invariant.NO_OPERATION_STUCK,
                         "timed out waiting until %s: %s".formatted(what, sites.describe()));
             }
-            pass(GLANCE);
+            pass(POLL_INTERVAL);
         }
     }
 

@@ -34,7 +34,7 @@ final class StorageOperator {
                                     ? new ClusterCommand.Reinit(id)
                                     : new ClusterCommand.Failover(Optional.of(id), true),
                             answer -> promoted |= answer instanceof CommandAnswer.Accepted
-                                    || !world.spec.instance(id).orElseThrow().mayLead()));
+                                    || !world.spec.instance(id).orElseThrow().mayBePromoted()));
             lookLater();
         });
     }

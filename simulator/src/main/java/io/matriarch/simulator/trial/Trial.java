@@ -8,16 +8,16 @@ import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.internal.SyncLayout;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.EndlessException;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.world.node.Node;
-import io.matriarch.simulator.world.postgres.OutsidePrimary;
+import io.matriarch.simulator.world.postgres.ExternalPrimary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,13 +37,13 @@ public final class Trial implements TrialRunner {
     /** Longer than an answer takes. */
     private static final Duration DECLARED_AGAIN = Duration.ofSeconds(15);
 
-    private static final Duration GLANCE = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** The time limit for recovery, counted from the end of a trial. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final Duration STEP = Duration.ofMillis(500);
-    private static final Duration LAST_WORDS = Duration.ofSeconds(5);
+    private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * One trial in this many also runs its inventory and journal through the production codecs, which is too slow for
@@ -52,7 +52,7 @@ public final class Trial implements TrialRunner {
     private static final int REREAD_EVERY = 32;
 
     /** One trial in this many ends with the teardown, which takes a third as long as a trial. */
-    private static final int FAREWELL_EVERY = 16;
+    private static final int TEARDOWN_EVERY = 16;
 
     private final AkkaRuntime runtime;
     private final Consumer<World> beforeRun;
@@ -95,7 +95,7 @@ public final class Trial implements TrialRunner {
         private final long seed;
         private final History history;
         private final World world;
-        private final Injection injection;
+        private final FaultInjector injection;
         private final OperationRun operations;
         private final List<Violation> violations = new ArrayList<>();
         private final Coverage coverage = new Coverage();
@@ -125,7 +125,7 @@ public final class Trial implements TrialRunner {
                 checkers.expectOperations(disks, plan.beginsUnderPatroni());
             }
             if (hasStorageFaults()) {
-                checkers.distrustDisks();
+                checkers.expectStorageFaults();
             }
             if (settings.isOnlyBusy(plan)) {
                 checkers.allowNoFailover();
@@ -136,7 +136,7 @@ public final class Trial implements TrialRunner {
                 history.listen(listener);
             }
             world = new World(runtime, settings, plan, seed, history);
-            injection = new Injection(world);
+            injection = new FaultInjector(world);
             operations = new OperationRun(runtime, world, injection, checkers, seed, violations::add);
         }
 
@@ -182,15 +182,15 @@ public final class Trial implements TrialRunner {
             }
             if (violations.isEmpty()) {
                 runtime.runUntil(Math.max(calmNanos, runtime.time().nowNanos()));
-                comeRight();
+                awaitRecovery();
             }
             end();
-            sayFarewell();
+            tearDown();
         }
 
         private void build() {
-            history.note(new Happening.BoundsDeclared(settings.bounds()));
-            world.outside.ifPresent(this::make);
+            history.note(new TraceEvent.BoundsDeclared(settings.bounds()));
+            world.externalPrimary.ifPresent(this::make);
             world.orchestrators.start();
             if (plan.whileBuilding()) {
                 plan();
@@ -203,18 +203,18 @@ public final class Trial implements TrialRunner {
             } else {
                 declare();
             }
-            var limit = (plan.whileBuilding() ? settings.length().plus(PATIENCE) : BUILDING).toNanos();
-            while (!world.isWhole() && runtime.time().nowNanos() < limit) {
-                runtime.runUntil(runtime.time().nowNanos() + GLANCE.toNanos());
+            var limit = (plan.whileBuilding() ? settings.length().plus(TIMEOUT) : BUILDING).toNanos();
+            while (!world.isHealthy() && runtime.time().nowNanos() < limit) {
+                runtime.runUntil(runtime.time().nowNanos() + POLL_INTERVAL.toNanos());
             }
-            if (!world.isWhole()) {
+            if (!world.isHealthy()) {
                 violations.add(new Violation(
                         Invariant.CONVERGES_AFTER_HEALING,
                         runtime.time().nowNanos(),
                         "the cluster was not created within " + Duration.ofNanos(limit)));
                 return;
             }
-            history.note(new Happening.Built());
+            history.note(new TraceEvent.Built());
             if (!world.isStandby()) {
                 world.clients.start();
             }
@@ -226,16 +226,16 @@ public final class Trial implements TrialRunner {
         }
 
         /** The upstream has to be ready before it is cloned. */
-        private void make(OutsidePrimary outside) {
+        private void make(ExternalPrimary outside) {
             outside.start();
             while (!outside.isReady()) {
-                runtime.runUntil(runtime.time().nowNanos() + GLANCE.toNanos());
+                runtime.runUntil(runtime.time().nowNanos() + POLL_INTERVAL.toNanos());
             }
         }
 
         /** Checks that the parser reads an inventory for this cluster correctly. */
         private void read() {
-            new WrittenDeclaration(settings.bounds(), world.spec)
+            new InventoryRoundTrip(settings.bounds(), world.spec)
                     .complaint()
                     .ifPresent(what -> violations.add(new Violation(
                             Invariant.LOSS_WITHIN_RPO, runtime.time().nowNanos(), "inventory check: " + what)));
@@ -277,7 +277,7 @@ public final class Trial implements TrialRunner {
             planFaults(start, over);
             time.at(over, () -> {
                 injection.heal();
-                history.note(new Happening.Healed());
+                history.note(new TraceEvent.Healed());
                 if (hasStorageFaults()) {
                     new StorageOperator(world, false).lookLater();
                 } else if (plan.faults().stream()
@@ -301,38 +301,38 @@ public final class Trial implements TrialRunner {
 
         private void planDelays(long startNanos, long overNanos) {
             var room = Duration.ofNanos(Math.min(overNanos - startNanos, PlannedFault.LATEST.toNanos()));
-            for (var delay : HeavyTails.draw(new Chance(seed).of("heavy tails"), room, plan.faults())) {
+            for (var delay : HeavyTails.draw(new RandomSource(seed).of("heavy tails"), room, plan.faults())) {
                 world.time.at(startNanos + delay.at().toNanos(), () -> injection.delay(delay));
             }
         }
 
-        private void comeRight() {
+        private void awaitRecovery() {
             var length = settings.length().toNanos();
-            var limit = length + PATIENCE.toNanos();
+            var limit = length + TIMEOUT.toNanos();
             var now = runtime.time().nowNanos();
             while (now < length || (wholeNanos == now && now < limit)) {
                 now = now < length ? Math.min(now + STEP.toNanos(), length) : now + STEP.toNanos();
                 runtime.runUntil(now);
-                if (!world.isWhole()) {
+                if (!world.isHealthy()) {
                     wholeNanos = now;
                 }
             }
         }
 
         private void end() {
-            history.note(new Happening.TrialEnded());
-            checkers.end(new WorldTruth(world, view(), seed % REREAD_EVERY == 0));
+            history.note(new TraceEvent.TrialEnded());
+            checkers.end(new WorldFinalState(world, view(), seed % REREAD_EVERY == 0));
         }
 
         /** Runs only after a trial without violations. Its steps assume small transactions, and no zones. */
-        private void sayFarewell() {
-            if (seed % FAREWELL_EVERY == 0
+        private void tearDown() {
+            if (seed % TEARDOWN_EVERY == 0
                     && plan.zones().count() == 0
                     && settings.workload().writeBytesPerSecond() == 0
                     && violations.isEmpty()
                     && !world.isStandby()
-                    && world.isWhole()) {
-                new Farewell(runtime, world, seed / FAREWELL_EVERY % 2 == 0)
+                    && world.isHealthy()) {
+                new TeardownScenario(runtime, world, seed / TEARDOWN_EVERY % 2 == 0)
                         .complaint()
                         .ifPresent(what -> violations.add(new Violation(
                                 Invariant.NO_OPERATION_STUCK,
@@ -344,9 +344,9 @@ public final class Trial implements TrialRunner {
         private Optional<ClusterView> view() {
             var answer = new ArrayList<ClusterView>();
             world.orchestrators.view(answer::add);
-            var limit = runtime.time().nowNanos() + LAST_WORDS.toNanos();
+            var limit = runtime.time().nowNanos() + VIEW_TIMEOUT.toNanos();
             while (answer.isEmpty() && runtime.time().nowNanos() < limit) {
-                runtime.runUntil(runtime.time().nowNanos() + GLANCE.toNanos());
+                runtime.runUntil(runtime.time().nowNanos() + POLL_INTERVAL.toNanos());
             }
             return answer.stream().findFirst();
         }

@@ -66,12 +66,12 @@ public record TrialSettings(
     /** 120 virtual seconds, including building the cluster and its recovery. */
     public static TrialSettings defaults(Calibration calibration) {
         return new TrialSettings(
-                Bounds.USUAL, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
+                Bounds.DEFAULT, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
     }
 
     /** The settings under test. */
     public ClusterSettings cluster() {
-        return ClusterSettings.defaults().withBounds(bounds.rto(), bounds.rpoBytes());
+        return ClusterSettings.defaults().withRtoAndRpo(bounds.rto(), bounds.rpoBytes());
     }
 
     /**
@@ -101,7 +101,7 @@ public record TrialSettings(
         var loaded = profile.style() == Profile.Style.STALLS ? withWorkload(workload.busy()) : this;
         return switch (profile.durability()) {
             case AS_SET -> loaded;
-            case ASYNC -> bounds.isQuorum() ? loaded.withBounds(bounds.rto(), Bounds.USUAL.rpoBytes()) : loaded;
+            case ASYNC -> bounds.isQuorum() ? loaded.withBounds(bounds.rto(), Bounds.DEFAULT.rpoBytes()) : loaded;
             case DEFAULT, QUORUM, DRAWN_QUORUM -> loaded.withBounds(bounds.rto(), 0);
         };
     }
@@ -111,7 +111,7 @@ public record TrialSettings(
         var own = withBounds(plan.rto().orElse(bounds.rto()), plan.rpoBytes().orElse(bounds.rpoBytes()))
                 .withWorkload(plan.workload().orElseGet(workload::withoutLocalClient));
         var faults = plan.plan().faults();
-        return faults.stream().map(PlannedFault::at).anyMatch(at -> at.compareTo(own.room()) >= 0)
+        return faults.stream().map(PlannedFault::at).anyMatch(at -> at.compareTo(own.faultWindow()) >= 0)
                 ? own.until(faults.stream()
                         .map(PlannedFault::until)
                         .max(Comparator.naturalOrder())
@@ -127,7 +127,7 @@ public record TrialSettings(
 
     /** Whether bounds and times are those that come with this version. */
     boolean isUsual() {
-        return bounds.rto().equals(Bounds.USUAL.rto()) && calibration.equals(SHIPPED) && workload.isLight();
+        return bounds.rto().equals(Bounds.DEFAULT.rto()) && calibration.equals(SHIPPED) && workload.isLight();
     }
 
     /** Whether a trial of {@code plan} has heavy-tailed delays and stalls, and no failure: then every failover is needless. */
@@ -136,20 +136,20 @@ public record TrialSettings(
     }
 
     /** How long planned faults may go on, counted from when the cluster is whole. */
-    public Duration room() {
+    public Duration faultWindow() {
         var rest = faultsUntil.minus(BUILDING);
         return rest.compareTo(faultsUntil.dividedBy(2)) > 0 ? rest : faultsUntil.dividedBy(2);
     }
 
     /** The plan that {@code profile} draws for a seed. */
     public FaultPlan draw(Profile profile, long seed) {
-        var room = room();
-        return draw(profile, seed, mostNodes, room.compareTo(PlannedFault.LATEST) < 0 ? room : PlannedFault.LATEST);
+        var faultWindow = faultWindow();
+        return draw(profile, seed, mostNodes, faultWindow.compareTo(PlannedFault.LATEST) < 0 ? faultWindow : PlannedFault.LATEST);
     }
 
     /** The same with that limit on the instances, and that time for faults. */
-    public FaultPlan draw(Profile profile, long seed, int most, Duration room) {
-        var plan = profile.draw(seed, leastNodes, most, room);
+    public FaultPlan draw(Profile profile, long seed, int most, Duration faultWindow) {
+        var plan = profile.draw(seed, leastNodes, most, faultWindow);
         return profile.durability() == Profile.Durability.DEFAULT
                 ? plan.with(SyncLayout.withoutRpo(bounds.rto()))
                 : plan;

@@ -64,11 +64,11 @@ public final class Trials {
         void on(MeasuredTrial trial, Progress progress);
     }
 
-    private sealed interface Word {
+    private sealed interface WorkerResult {
 
-        record Done(MeasuredTrial trial) implements Word {}
+        record Done(MeasuredTrial trial) implements WorkerResult {}
 
-        record Failed(TrialFailure failure) implements Word {}
+        record Failed(TrialFailure failure) implements WorkerResult {}
     }
 
     /**
@@ -79,16 +79,16 @@ public final class Trials {
      * @throws InterruptedException if the calling thread is interrupted; results already delivered stay valid
      */
     public Progress run(Seeds seeds, Predicate<TrialResult> enough, Listener listener) throws InterruptedException {
-        var words = new LinkedBlockingQueue<Word>();
+        var results = new LinkedBlockingQueue<WorkerResult>();
         var next = new AtomicLong(seeds.first());
         var ahead = new Semaphore(AHEAD + jobs);
         var threads = new ArrayList<Thread>();
         for (var number = 1; number <= Math.min(jobs, seeds.count()); number++) {
             threads.add(
-                    Thread.ofPlatform().daemon().name("trials-" + number).start(() -> work(seeds, next, ahead, words)));
+                    Thread.ofPlatform().daemon().name("trials-" + number).start(() -> work(seeds, next, ahead, results)));
         }
         try {
-            return handOver(seeds, enough, listener, words, ahead);
+            return handOver(seeds, enough, listener, results, ahead);
         } finally {
             end(threads, next, seeds);
         }
@@ -99,7 +99,7 @@ public final class Trials {
         threads.forEach(Thread::interrupt);
     }
 
-    private void work(Seeds seeds, AtomicLong next, Semaphore ahead, LinkedBlockingQueue<Word> words) {
+    private void work(Seeds seeds, AtomicLong next, Semaphore ahead, LinkedBlockingQueue<WorkerResult> results) {
         var seed = seeds.first();
         try (var runner = runners.get()) {
             while (true) {
@@ -110,12 +110,12 @@ public final class Trials {
                 }
                 var before = processor.nanos();
                 var result = runner.run(settings, plans.apply(seed), seed, precision);
-                words.add(new Word.Done(new MeasuredTrial(result, processor.nanos() - before)));
+                results.add(new WorkerResult.Done(new MeasuredTrial(result, processor.nanos() - before)));
             }
         } catch (InterruptedException nobodyWaitsForMore) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            words.add(new Word.Failed(new TrialFailure(seed, e)));
+            results.add(new WorkerResult.Failed(new TrialFailure(seed, e)));
         }
     }
 
@@ -123,15 +123,15 @@ public final class Trials {
             Seeds seeds,
             Predicate<TrialResult> enough,
             Listener listener,
-            LinkedBlockingQueue<Word> words,
+            LinkedBlockingQueue<WorkerResult> results,
             Semaphore ahead)
             throws InterruptedException {
         var began = wall.nanos();
-        var early = new TreeMap<Long, Word>();
+        var early = new TreeMap<Long, WorkerResult>();
         var progress = new Progress(0, seeds.count(), 0, 0, 0);
         while (progress.done() < seeds.count()) {
-            var word = words.take();
-            if (word instanceof Word.Failed(var late) && late.seed() < seeds.first() + progress.done()) {
+            var word = results.take();
+            if (word instanceof WorkerResult.Failed(var late) && late.seed() < seeds.first() + progress.done()) {
                 throw late;
             }
             early.put(seed(word), word);
@@ -140,8 +140,8 @@ public final class Trials {
                     due = early.remove(seeds.first() + progress.done())) {
                 ahead.release();
                 var trial = switch (due) {
-                    case Word.Done(var done) -> done;
-                    case Word.Failed(var failure) -> throw failure;
+                    case WorkerResult.Done(var done) -> done;
+                    case WorkerResult.Failed(var failure) -> throw failure;
                 };
                 progress = next(progress, trial, wall.nanos() - began);
                 listener.on(trial, progress);
@@ -162,10 +162,10 @@ public final class Trials {
                 before.processorNanos() + trial.processorNanos());
     }
 
-    private static long seed(Word word) {
+    private static long seed(WorkerResult word) {
         return switch (word) {
-            case Word.Done(var trial) -> trial.result().seed();
-            case Word.Failed(var failure) -> failure.seed();
+            case WorkerResult.Done(var trial) -> trial.result().seed();
+            case WorkerResult.Failed(var failure) -> failure.seed();
         };
     }
 }

@@ -14,16 +14,16 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.sla.Loss;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.Duration;
@@ -49,16 +49,16 @@ final class TwoSites {
     private final Network network;
     private final RandomGenerator random;
     private final Duration delay;
-    private final Holds holds = new Holds();
+    private final OverlappingFaults holds = new OverlappingFaults();
     private final List<Checkers> checkers = new ArrayList<>();
     private boolean partitioned;
     private boolean unreliable;
 
-    TwoSites(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, Chance chance, History history) {
+    TwoSites(AkkaRuntime runtime, TrialSettings settings, FaultPlan plan, RandomSource randomSource, History history) {
         this.history = history;
         time = runtime.time();
-        random = chance.of("sites");
-        network = new Network(time, chance.of("network"), settings.calibration().network());
+        random = randomSource.of("sites");
+        network = new Network(time, randomSource.of("network"), settings.calibration().network());
         delay = Duration.ofMillis(random.nextInt(1, MOST_DELAY_MILLIS + 1));
         var plain = plan.sync().declaredIn(settings.cluster());
         var declared = plan.hasCarelessOperator() ? World.withBackups(plan, plain) : plain;
@@ -72,7 +72,7 @@ final class TwoSites {
                         "pg-b",
                         2,
                         settings.leastNodes(),
-                        declared.withInterior(declared.inside().from(upstream))));
+                        declared.withInterior(declared.databaseSettings().from(upstream))));
         for (var i = 0; i < 2; i++) {
             var spec = specs.get(i);
             var paired = isPair
@@ -80,7 +80,7 @@ final class TwoSites {
                             spec.name(), SitePair.joining(spec.settings(), specs.get(1 - i)), spec.instances())
                     : spec;
             var own = new History(time, history.precision());
-            own.listen((_, happening) -> history.note(new Happening.AtSite(spec.name(), happening)));
+            own.listen((_, traceEvent) -> history.note(new TraceEvent.AtSite(spec.name(), traceEvent)));
             both.add(new World(
                     runtime,
                     settings,
@@ -129,7 +129,7 @@ final class TwoSites {
                 cluster.settings().port());
     }
 
-    private void eachWay(BiConsumer<Place, Place> action) {
+    private void eachWay(BiConsumer<NetworkHost, NetworkHost> action) {
         for (var site : both) {
             site.all().forEach(from -> other(site).all().forEach(to -> action.accept(from.place(), to.place())));
         }
@@ -148,9 +148,9 @@ final class TwoSites {
     }
 
     void end() {
-        history.note(new Happening.TrialEnded());
+        history.note(new TraceEvent.TrialEnded());
         for (var i = 0; i < checkers.size(); i++) {
-            checkers.get(i).end(new WorldTruth(both.get(i), Optional.empty(), false));
+            checkers.get(i).end(new WorldFinalState(both.get(i), Optional.empty(), false));
         }
     }
 
@@ -168,7 +168,7 @@ final class TwoSites {
     }
 
     void note(String what) {
-        history.note(new Happening.BetweenSites(what));
+        history.note(new TraceEvent.BetweenSites(what));
     }
 
     /** Makes them one installation, in which the cluster actors send each other commands. */
@@ -198,12 +198,12 @@ final class TwoSites {
 
     /** Until the result is run. */
     Runnable partition() {
-        return Holds.all(List.of(cutHosts(), toggle("partition between the orchestrators", on -> partitioned = on)));
+        return OverlappingFaults.all(List.of(cutHosts(), toggle("partition between the orchestrators", on -> partitioned = on)));
     }
 
     /** The couriers still get through. */
     Runnable cutHosts() {
-        return toggle("partition between the hosts of the sites", on -> eachWay(on ? network::cut : network::mend));
+        return toggle("partition between the hosts of the sites", on -> eachWay(on ? network::cut : network::restore));
     }
 
     /** Until the result is run. */
@@ -262,7 +262,7 @@ final class TwoSites {
     String describe() {
         return both.stream()
                 .map(site -> "%s is %s (%s)"
-                        .formatted(site.spec.name(), record(site).role().word(), Exits.phase(site)))
+                        .formatted(site.spec.name(), record(site).role().word(), ExitOperator.phase(site)))
                 .collect(Collectors.joining(", "));
     }
 }

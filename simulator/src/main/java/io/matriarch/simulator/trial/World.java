@@ -1,6 +1,6 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.Surroundings;
+import io.matriarch.cluster.ClusterDependencies;
 import io.matriarch.lease.EpochRecord;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
@@ -11,19 +11,19 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.client.Clients;
-import io.matriarch.simulator.world.client.Server;
+import io.matriarch.simulator.world.client.WriteTarget;
 import io.matriarch.simulator.world.etcd.VirtualCaller;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
 import io.matriarch.simulator.world.internal.IssuedConfigs;
@@ -32,7 +32,7 @@ import io.matriarch.simulator.world.internal.VirtualPatroni;
 import io.matriarch.simulator.world.node.Node;
 import io.matriarch.simulator.world.node.VirtualConnector;
 import io.matriarch.simulator.world.orchestrator.Orchestrators;
-import io.matriarch.simulator.world.postgres.OutsidePrimary;
+import io.matriarch.simulator.world.postgres.ExternalPrimary;
 import io.matriarch.simulator.world.postgres.Peers;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.InstantSource;
@@ -68,7 +68,7 @@ final class World {
     final VirtualPatroni patroni;
 
     /** The upstream, if the cluster starts as a standby cluster. */
-    final Optional<OutsidePrimary> outside;
+    final Optional<ExternalPrimary> externalPrimary;
 
     /** What was declared when the cluster was built. */
     final Bounds bounds;
@@ -105,15 +105,15 @@ final class World {
         this.time = runtime.time();
         this.history = history;
         issued = new IssuedConfigs(time);
-        var chance = new Chance(seed);
+        var randomSource = new RandomSource(seed);
         var calibration = settings.calibration();
         elsewhere = site != null ? site.servers() : _ -> Optional.empty();
         operations = site != null ? site.firstOperation() : 0;
-        network = site != null ? site.network() : new Network(time, chance.of("network"), calibration.network());
-        etcd = new VirtualEtcd(time, chance, calibration, network, history);
-        earlierEpoch(chance).filter(_ -> site == null).ifPresent(etcd::remember);
-        outside = plan.standbyCluster()
-                ? Optional.of(new OutsidePrimary(time, chance, calibration, network, this::postgresAt))
+        network = site != null ? site.network() : new Network(time, randomSource.of("network"), calibration.network());
+        etcd = new VirtualEtcd(time, randomSource, calibration, network, history);
+        earlierEpoch(randomSource).filter(_ -> site == null).ifPresent(etcd::remember);
+        externalPrimary = plan.standbyCluster()
+                ? Optional.of(new ExternalPrimary(time, randomSource, calibration, network, this::postgresAt))
                 : Optional.empty();
         spec = site != null
                 ? site.spec()
@@ -122,17 +122,17 @@ final class World {
                         withBackups(
                                 plan,
                                 declared(plan.sync().declaredIn(plan.zones().declaredIn(settings.cluster())))),
-                        Members.of(CLUSTER, plan, chance.of("members"), chance.of("relays")));
+                        MemberSpecs.of(CLUSTER, plan, randomSource.of("members"), randomSource.of("relays")));
         state = ClusterState.unknown(spec.name());
         bounds = settings.bounds();
         for (var instance : spec.instances()) {
             var postgres = new VirtualPostgres(
-                    instance.id(), instance.address(), time, chance, calibration, network, this::postgresAt, history);
+                    instance.id(), instance.address(), time, randomSource, calibration, network, this::postgresAt, history);
             var node = new Node(
                     instance.id(),
                     instance.address(),
                     time,
-                    chance,
+                    randomSource,
                     calibration,
                     network,
                     postgres,
@@ -148,22 +148,22 @@ final class World {
             nodes.put(instance.id(), node);
             byAddress.put(instance.address(), node);
         }
-        copies = original -> spareMachine(original, chance, calibration);
+        copies = original -> spareMachine(original, randomSource, calibration);
         patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
         orchestrators = new Orchestrators(
                 runtime,
                 time,
-                chance,
+                randomSource,
                 calibration,
                 history,
                 spec.name(),
-                number -> surroundings(number, chance, settings));
+                number -> surroundings(number, randomSource, settings));
         clients = new Clients(
                 time,
-                chance,
+                randomSource,
                 network,
                 history,
-                nodes.values().stream().<Server>map(ClientDoor::new).toList(),
+                nodes.values().stream().<WriteTarget>map(ClientEndpoint::new).toList(),
                 settings.workload());
         orchestrators.whenGone(this::disconnect);
     }
@@ -173,16 +173,16 @@ final class World {
         return plan.commands().isEmpty() || plan.beginsUnderPatroni()
                 ? settings
                 : settings.withPeriphery(
-                        settings.around().withBackups(Optional.of(BackupSpec.LOCAL.withFirst(Optional.of(false)))));
+                        settings.sidecars().withBackups(Optional.of(BackupSpec.LOCAL.withFirst(Optional.of(false)))));
     }
 
     private ClusterSettings declared(ClusterSettings settings) {
-        return outside.map(server -> settings.withInterior(settings.inside().from(server.spec())))
+        return externalPrimary.map(server -> settings.withInterior(settings.databaseSettings().from(server.spec())))
                 .orElse(settings);
     }
 
-    private static Optional<EpochRecord> earlierEpoch(Chance chance) {
-        var draw = chance.of("earlier cluster");
+    private static Optional<EpochRecord> earlierEpoch(RandomSource randomSource) {
+        var draw = randomSource.of("earlier cluster");
         return draw.nextInt(NAME_IS_USED_AGAIN_IN) == 0
                 ? Optional.of(new EpochRecord(
                         new Epoch(1 + draw.nextInt(MOST_EPOCHS_BEFORE)), new InstanceId(CLUSTER, 2).value()))
@@ -198,13 +198,13 @@ final class World {
         }
     }
 
-    private Surroundings surroundings(int number, Chance chance, TrialSettings settings) {
-        var place = Place.ofOrchestrator(number);
+    private ClusterDependencies surroundings(int number, RandomSource randomSource, TrialSettings settings) {
+        var place = NetworkHost.ofOrchestrator(number);
         var connector = new VirtualConnector(
                 place,
                 address -> Optional.ofNullable(byAddress.get(address)),
                 time,
-                chance,
+                randomSource,
                 settings.calibration(),
                 network,
                 history,
@@ -215,14 +215,14 @@ final class World {
         var handover = new VirtualHandover(place, time, network, etcd, patroni, this::node);
         handovers.put(number, handover);
         InstantSource clock = () -> time.instant().plusNanos(clockOffsetNanos);
-        return new Surroundings(
+        return new ClusterDependencies(
                 connector.listeningOn(runtime::whenRunning),
                 etcd.watch(place),
                 orchestrators.journalHead(),
                 clock,
                 time::nowNanos,
                 () -> new OperationId("op-" + ++operations),
-                instance -> chance.of("supervisor " + place + " " + instance),
+                instance -> randomSource.of("supervisor " + place + " " + instance),
                 Optional.of(_ -> caller),
                 handover);
     }
@@ -234,7 +234,7 @@ final class World {
     private Optional<VirtualPostgres> postgresAt(NodeAddress address) {
         return nodeAt(address)
                 .map(Node::postgres)
-                .or(() -> outside.map(OutsidePrimary::postgres)
+                .or(() -> externalPrimary.map(ExternalPrimary::postgres)
                         .filter(server -> server.address().equals(address)))
                 .or(() -> elsewhere.at(address));
     }
@@ -261,42 +261,42 @@ final class World {
         return nodes.values();
     }
 
-    List<Place> etcdPlaces() {
-        var places = new ArrayList<Place>();
+    List<NetworkHost> etcdPlaces() {
+        var places = new ArrayList<NetworkHost>();
         for (var member = 1; member <= ETCD_MEMBERS; member++) {
-            places.add(Place.ofEtcd(member));
+            places.add(NetworkHost.ofEtcd(member));
         }
         return places;
     }
 
-    List<Place> orchestratorPlaces() {
-        var places = new ArrayList<Place>();
+    List<NetworkHost> orchestratorPlaces() {
+        var places = new ArrayList<NetworkHost>();
         for (var number = 1; number <= ORCHESTRATORS; number++) {
-            places.add(Place.ofOrchestrator(number));
+            places.add(NetworkHost.ofOrchestrator(number));
         }
         return places;
     }
 
-    List<Place> peersOf(Node node) {
+    List<NetworkHost> peersOf(Node node) {
         return nodes.values().stream()
                 .filter(other -> other != node)
                 .map(Node::place)
                 .toList();
     }
 
-    List<Place> allPlaces() {
+    List<NetworkHost> allPlaces() {
         var places =
-                new ArrayList<Place>(nodes.values().stream().map(Node::place).toList());
+                new ArrayList<NetworkHost>(nodes.values().stream().map(Node::place).toList());
         places.addAll(etcdPlaces());
         places.addAll(orchestratorPlaces());
-        places.add(Place.CLIENTS);
-        outside.map(OutsidePrimary::place).ifPresent(places::add);
+        places.add(NetworkHost.CLIENTS);
+        externalPrimary.map(ExternalPrimary::place).ifPresent(places::add);
         return places;
     }
 
     /** Whether it is still declared as a standby cluster. */
     boolean isStandby() {
-        return outside.isPresent() && !independent;
+        return externalPrimary.isPresent() && !independent;
     }
 
     /** Records that it was declared without an upstream. */
@@ -306,14 +306,14 @@ final class World {
 
     /** The settings for a new cluster with the same name. */
     ClusterSettings inherited() {
-        return independent ? spec.settings().withInterior(Interior.NONE) : spec.settings();
+        return independent ? spec.settings().withInterior(DatabaseSettings.NONE) : spec.settings();
     }
 
     /**
      * Whether one server is writable and holds the leader key, and all others stream from it, directly or by cascade.
      * In a standby cluster that server streams from the upstream instead.
      */
-    boolean isWhole() {
+    boolean isHealthy() {
         Node leader = null;
         for (var node : nodes.values()) {
             if (node.postgres().isWritable()) {
@@ -331,7 +331,7 @@ final class World {
         return leader.isPresent()
                 && leader.get()
                         .postgres()
-                        .isStreamingFrom(outside.orElseThrow().postgres().self())
+                        .isStreamingFrom(externalPrimary.orElseThrow().postgres().self())
                 && isFollowed(leader.get());
     }
 
@@ -367,7 +367,7 @@ final class World {
             configurations.run();
             state = ClusterState.unknown(spec.name());
             replayed = 0;
-            history.note(new Happening.JournalReplaced(orchestrators.journal().size(), state()));
+            history.note(new TraceEvent.JournalReplaced(orchestrators.journal().size(), state()));
         };
     }
 
@@ -388,16 +388,16 @@ final class World {
     }
 
     /** Nothing connects to it, and the checkers hear only that it has acted. */
-    private Node spareMachine(Node original, Chance chance, Calibration calibration) {
+    private Node spareMachine(Node original, RandomSource randomSource, Calibration calibration) {
         var id = original.instance();
         var own = new History(time, History.Precision.MOMENTS);
-        own.listen((_, happening) -> {
-            if (happening instanceof Happening.AgentStarted) {
-                history.note(new Happening.CopyActed(id));
+        own.listen((_, traceEvent) -> {
+            if (traceEvent instanceof TraceEvent.AgentStarted) {
+                history.note(new TraceEvent.CopyActed(id));
             }
         });
         var postgres =
-                new VirtualPostgres(id, original.address(), time, chance, calibration, network, this::postgresAt, own);
-        return new Node(id, original.address(), time, chance, calibration, network, postgres, etcd, this::nodeAt, own);
+                new VirtualPostgres(id, original.address(), time, randomSource, calibration, network, this::postgresAt, own);
+        return new Node(id, original.address(), time, randomSource, calibration, network, postgres, etcd, this::nodeAt, own);
     }
 }

@@ -21,10 +21,10 @@ public final class Network {
     private final VirtualTime time;
     private final RandomGenerator random;
     private final Delay delay;
-    private final Map<Place, Map<Place, Way>> ways = new HashMap<>();
+    private final Map<NetworkHost, Map<NetworkHost, Route>> routes = new HashMap<>();
 
     /** A direct-mapped cache of routes, because every message looks one up. */
-    private final @Nullable Way[] recent = new Way[RECENT];
+    private final @Nullable Route[] recent = new Route[RECENT];
 
     private final List<Runnable> watchers = new ArrayList<>();
 
@@ -35,9 +35,9 @@ public final class Network {
     }
 
     /** One direction between two hosts. Frequent senders keep a reference to it. */
-    public final class Way {
-        private final Place from;
-        private final Place to;
+    public final class Route {
+        private final NetworkHost from;
+        private final NetworkHost to;
         private final boolean withinOneHost;
         private int cuts;
         private double loss;
@@ -45,7 +45,7 @@ public final class Network {
         private double slowness = 1;
         private long distanceNanos;
 
-        private Way(Place from, Place to) {
+        private Route(NetworkHost from, NetworkHost to) {
             this.from = from;
             this.to = to;
             this.withinOneHost = from.equals(to);
@@ -72,13 +72,13 @@ public final class Network {
     }
 
     /** The route from one host to another; always the same object. */
-    public Way way(Place from, Place to) {
+    public Route route(NetworkHost from, NetworkHost to) {
         var place = (31 * from.hashCode() + to.hashCode()) & (RECENT - 1);
         var known = recent[place];
         if (known != null && known.from.equals(from) && known.to.equals(to)) {
             return known;
         }
-        var found = ways.computeIfAbsent(from, _ -> new HashMap<>()).computeIfAbsent(to, _ -> new Way(from, to));
+        var found = routes.computeIfAbsent(from, _ -> new HashMap<>()).computeIfAbsent(to, _ -> new Route(from, to));
         recent[place] = found;
         return found;
     }
@@ -95,25 +95,25 @@ public final class Network {
     }
 
     /** Whether the route is not cut. Packet loss only delays a message. */
-    public boolean passes(Place from, Place to) {
-        return way(from, to).passes();
+    public boolean passes(NetworkHost from, NetworkHost to) {
+        return route(from, to).passes();
     }
 
     /** Whether both directions are open. */
-    public boolean connects(Place one, Place other) {
+    public boolean connects(NetworkHost one, NetworkHost other) {
         return passes(one, other) && passes(other, one);
     }
 
     /** Cuts one direction. Each cut has to be undone separately. */
-    public void cut(Place from, Place to) {
-        way(from, to).cuts++;
+    public void cut(NetworkHost from, NetworkHost to) {
+        route(from, to).cuts++;
         changed();
     }
 
     /** Undoes one {@link #cut}. */
-    public void mend(Place from, Place to) {
-        var way = way(from, to);
-        way.cuts = Math.max(0, way.cuts - 1);
+    public void restore(NetworkHost from, NetworkHost to) {
+        var route = route(from, to);
+        route.cuts = Math.max(0, route.cuts - 1);
         changed();
     }
 
@@ -124,51 +124,51 @@ public final class Network {
      * @param duplication probability that a message arrives twice, where the protocol lets it
      * @param slowness by which delays are multiplied
      */
-    public void disturb(Place from, Place to, double loss, double duplication, double slowness) {
-        var way = way(from, to);
-        way.loss = loss;
-        way.duplication = duplication;
-        way.slowness = slowness;
+    public void disturb(NetworkHost from, NetworkHost to, double loss, double duplication, double slowness) {
+        var route = route(from, to);
+        route.loss = loss;
+        route.duplication = duplication;
+        route.slowness = slowness;
         changed();
     }
 
     /** Every message in that direction takes so much longer, also after {@link #heal}. */
-    public void distance(Place from, Place to, Duration delay) {
-        way(from, to).distanceNanos = delay.toNanos();
+    public void distance(NetworkHost from, NetworkHost to, Duration delay) {
+        route(from, to).distanceNanos = delay.toNanos();
     }
 
     /** Undoes all cuts and disturbances. */
     public void heal() {
-        ways.values()
-                .forEach(all -> all.values().forEach(way -> {
-                    way.cuts = 0;
-                    way.loss = 0;
-                    way.duplication = 0;
-                    way.slowness = 1;
+        routes.values()
+                .forEach(all -> all.values().forEach(route -> {
+                    route.cuts = 0;
+                    route.loss = 0;
+                    route.duplication = 0;
+                    route.slowness = 1;
                 }));
         changed();
     }
 
     /** How long a message takes from here to there, now, retransmissions included; in nanoseconds. */
-    public long drawNanos(Place from, Place to) {
-        return way(from, to).drawNanos();
+    public long drawNanos(NetworkHost from, NetworkHost to) {
+        return route(from, to).drawNanos();
     }
 
     /** Sends one message of a protocol that retransmits; it may overtake others, and arrive twice where duplication is on. */
-    public void send(Place from, Place to, Runnable arrival) {
-        var way = way(from, to);
-        if (!way.passes()) {
+    public void send(NetworkHost from, NetworkHost to, Runnable arrival) {
+        var route = route(from, to);
+        if (!route.passes()) {
             return;
         }
-        arrive(way, time.nowNanos() + way.drawNanos(), arrival);
-        if (way.duplication > 0 && random.nextDouble() < way.duplication) {
-            arrive(way, time.nowNanos() + way.drawNanos(), arrival);
+        arrive(route, time.nowNanos() + route.drawNanos(), arrival);
+        if (route.duplication > 0 && random.nextDouble() < route.duplication) {
+            arrive(route, time.nowNanos() + route.drawNanos(), arrival);
         }
     }
 
-    private void arrive(Way way, long atNanos, Runnable arrival) {
+    private void arrive(Route route, long atNanos, Runnable arrival) {
         time.at(atNanos, () -> {
-            if (way.passes()) {
+            if (route.passes()) {
                 arrival.run();
             }
         });

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ class DelayTest {
     @Test
     void drawsHaveTheMedianAndThe99thPercentileThatWereAskedFor() {
         var delay = Delay.ofMillis(2, 20);
-        var random = new Chance(1).of("test");
+        var random = new RandomSource(1).of("test");
         var drawn = LongStream.generate(() -> delay.drawNanos(random))
                 .limit(DRAWS)
                 .sorted()
@@ -29,7 +29,7 @@ class DelayTest {
 
     @Test
     void aDelayThatAlwaysIsTheSameIsPossible() {
-        assertThat(Delay.ofMillis(3, 3).drawNanos(new Chance(1).of("test"))).isEqualTo(3_000_000);
+        assertThat(Delay.ofMillis(3, 3).drawNanos(new RandomSource(1).of("test"))).isEqualTo(3_000_000);
     }
 
     @Test

@@ -54,6 +54,6 @@ class CorpusTest {
         assertThat(Corpus.all())
                 .allSatisfy(plan -> assertThat(plan.plan().faults())
                         .allSatisfy(fault -> assertThat(fault.at())
-                                .isLessThan(DEFAULTS.of(plan).room())));
+                                .isLessThan(DEFAULTS.of(plan).faultWindow())));
     }
 }

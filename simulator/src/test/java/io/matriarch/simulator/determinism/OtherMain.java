@@ -2,7 +2,7 @@ package io.matriarch.simulator.determinism;
 
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.trial.Seeds;
@@ -28,8 +28,8 @@ final class OtherMain {
         out.println("something that a JVM prints");
         var whim = arguments[0];
         switch (arguments[1]) {
-            case "digests" -> Dictation.digests(trials(whim), Seeds.parse(arguments[2]), out);
-            case "happenings" -> Dictation.happenings(runner(whim), SETTINGS, PLAN, Long.parseLong(arguments[2]), out);
+            case "digests" -> DigestOutput.digests(trials(whim), Seeds.parse(arguments[2]), out);
+            case "happenings" -> DigestOutput.happenings(runner(whim), SETTINGS, PLAN, Long.parseLong(arguments[2]), out);
             default -> throw new IllegalArgumentException("neither digests nor happenings");
         }
     }
@@ -44,8 +44,8 @@ final class OtherMain {
             for (var listener : extra) {
                 history.listen(listener);
             }
-            history.note(new Happening.Built());
-            history.note(new Happening.OrchestratorStarted(seed % 2 == 0 ? "whoever" : whim));
+            history.note(new TraceEvent.Built());
+            history.note(new TraceEvent.OrchestratorStarted(seed % 2 == 0 ? "whoever" : whim));
             return new TrialResult(
                     seed,
                     plan,

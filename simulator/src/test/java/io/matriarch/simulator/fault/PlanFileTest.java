@@ -37,7 +37,7 @@ class PlanFileTest {
                                     Duration.ofMillis(1),
                                     new Fault.NodeHalfCutOff(Target.ALL, true)),
                             PlannedFault.at(Duration.ofSeconds(5), new Fault.PostmasterKilled(Target.LEADER))
-                                    .upon(new Cue(Moment.KEY_TAKEN, Duration.ofMillis(8))))));
+                                    .upon(new FaultTrigger(Moment.KEY_TAKEN, Duration.ofMillis(8))))));
 
     @Test
     void looksLikeSomethingToReadAndToChange() {

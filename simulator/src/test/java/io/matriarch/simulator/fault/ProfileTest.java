@@ -167,7 +167,7 @@ class ProfileTest {
         assertThat(plans.stream()
                         .flatMap(plan -> plan.faults().stream())
                         .flatMap(fault -> fault.upon().stream())
-                        .map(Cue::moment)
+                        .map(FaultTrigger::moment)
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(EnumSet.range(Moment.DECIDED, Moment.STREAMING));
     }

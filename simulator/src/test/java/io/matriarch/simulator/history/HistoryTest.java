@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class HistoryTest {
 
-    private static final Happening TAKEN = new Happening.KeyTaken("pg-test-1", new Epoch(1), 2);
-    private static final Happening TAKEN_BY_ANOTHER = new Happening.KeyTaken("pg-test-2", new Epoch(1), 2);
+    private static final TraceEvent TAKEN = new TraceEvent.KeyTaken("pg-test-1", new Epoch(1), 2);
+    private static final TraceEvent TAKEN_BY_ANOTHER = new TraceEvent.KeyTaken("pg-test-2", new Epoch(1), 2);
 
     @Test
     void whoListensHearsInOrderAndWhen() {
@@ -19,9 +19,9 @@ class HistoryTest {
         var history = new History(time, Precision.MOMENTS);
         var heard = new ArrayList<String>();
         history.listen(
-                (at, happening) -> heard.add(at + " " + happening.getClass().getSimpleName()));
+                (at, traceEvent) -> heard.add(at + " " + traceEvent.getClass().getSimpleName()));
 
-        history.note(new Happening.Built());
+        history.note(new TraceEvent.Built());
         time.skipTo(5);
         history.note(TAKEN);
 
@@ -34,15 +34,15 @@ class HistoryTest {
         assertThat(digest(Precision.MOMENTS, 0, TAKEN)).isEqualTo(digest(Precision.MOMENTS, 0, TAKEN));
         assertThat(digest(Precision.MOMENTS, 0, TAKEN)).isNotEqualTo(digest(Precision.MOMENTS, 1, TAKEN));
         assertThat(digest(Precision.MOMENTS, 0, TAKEN))
-                .isNotEqualTo(digest(Precision.MOMENTS, 0, new Happening.Built()));
+                .isNotEqualTo(digest(Precision.MOMENTS, 0, new TraceEvent.Built()));
         assertThat(digest(Precision.WORDS, 0, TAKEN)).isNotEqualTo(digest(Precision.WORDS, 0, TAKEN_BY_ANOTHER));
     }
 
-    private static long digest(Precision precision, long at, Happening happening) {
+    private static long digest(Precision precision, long at, TraceEvent traceEvent) {
         var time = new VirtualTime();
         time.skipTo(at);
         var history = new History(time, precision);
-        history.note(happening);
+        history.note(traceEvent);
         return history.digest();
     }
 }

@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import org.junit.jupiter.api.Test;
 
@@ -10,8 +10,8 @@ class ConvergesAfterHealingTest {
 
     private static final Invariant RULE = Invariant.CONVERGES_AFTER_HEALING;
 
-    private static Story healed() {
-        return Story.ofAWholeCluster().heals().acknowledgesUntil(119, A, 1, 100).at(120);
+    private static HistoryBuilder healed() {
+        return HistoryBuilder.ofAWholeCluster().heals().acknowledgesUntil(119, A, 1, 100).at(120);
     }
 
     @Test
@@ -22,7 +22,7 @@ class ConvergesAfterHealingTest {
     @Test
     void noticesTwoWritableServers() {
         var story = healed();
-        var truth = FakeTruth.led(A, story.journal());
+        var truth = FakeFinalState.led(A, story.journal());
         truth.writable.add(B);
         story.end(truth).violates(RULE, "[pg-test-1, pg-test-2]");
     }
@@ -30,7 +30,7 @@ class ConvergesAfterHealingTest {
     @Test
     void noticesALeaderWithoutTheKey() {
         var story = healed();
-        var truth = FakeTruth.led(A, story.journal());
+        var truth = FakeFinalState.led(A, story.journal());
         truth.holder = java.util.Optional.empty();
         story.end(truth).violates(RULE, "held by no instance");
     }
@@ -38,7 +38,7 @@ class ConvergesAfterHealingTest {
     @Test
     void noticesAStandbyThatDoesNotStream() {
         var story = healed();
-        var truth = FakeTruth.led(A, story.journal());
+        var truth = FakeFinalState.led(A, story.journal());
         truth.upstreams.remove(C);
         story.end(truth).violates(RULE, "pg-test-3 streams from no instance");
     }
@@ -50,11 +50,11 @@ class ConvergesAfterHealingTest {
 
     @Test
     void asksForNothingSoSoon() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .at(20)
                 .heals()
                 .at(30)
-                .end(FakeTruth.led(B, java.util.List.of()))
+                .end(FakeFinalState.led(B, java.util.List.of()))
                 .keeps(RULE);
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.invariant;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.TaskKind;
@@ -12,8 +12,8 @@ class InactionIsExplainedTest {
 
     private static final Invariant RULE = Invariant.NO_OPERATION_STUCK;
 
-    private static Story suspected() {
-        return Story.ofAWholeCluster().at(20).suspects(A);
+    private static HistoryBuilder suspected() {
+        return HistoryBuilder.ofAWholeCluster().at(20).suspects(A);
     }
 
     @Test
@@ -23,7 +23,7 @@ class InactionIsExplainedTest {
 
     @Test
     void givesARestartThatAnOperatorWantedItsTime() {
-        var story = Story.ofAWholeCluster().at(19);
+        var story = HistoryBuilder.ofAWholeCluster().at(19);
         story.persists(new InstanceTaskStarted(story.operation(), A, TaskKind.RESTART, story.now()))
                 .at(20)
                 .suspects(A)

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.invariant;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.cluster.LogPosition;
@@ -10,7 +10,7 @@ import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LeaderRestartOrdered;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** What stays checked when an orchestrator without etcd records events while agents decide. */
 class JournalForkExemptionTest {
 
-    private final Story story = Story.whereAgentsDecide();
+    private final HistoryBuilder story = HistoryBuilder.whereAgentsDecide();
     private final ClusterEvent restartByAgent = restart();
 
     private LeaderRestartOrdered restart() {
@@ -26,19 +26,19 @@ class JournalForkExemptionTest {
                 story.operation(), new Epoch(1), A, List.of(), List.of(), "it has more WAL", story.now());
     }
 
-    private Story storeState() {
-        return story.happens(new Happening.StateStored(story.sequence(), Optional.empty(), false));
+    private HistoryBuilder storeState() {
+        return story.happens(new TraceEvent.StateStored(story.sequence(), Optional.empty(), false));
     }
 
     /** The orchestrator and an agent both order the restart. */
-    private Story fork() {
+    private HistoryBuilder fork() {
         return storeState()
                 .persists(restart())
-                .happens(new Happening.AgentDecided(
+                .happens(new TraceEvent.AgentDecided(
                         1, new LoggedDecision(B, story.now(), Optional.empty(), List.of(restartByAgent))));
     }
 
-    private Story importDecisions() {
+    private HistoryBuilder importDecisions() {
         return story.persists(new AgentDecisionsImported(B, new LogPosition(1, 1), 1, story.now(), story.now()))
                 .persists(restartByAgent);
     }
@@ -59,7 +59,7 @@ class JournalForkExemptionTest {
 
     @Test
     void aBusyAgentIsNotExempt() {
-        fork().happens(new Happening.AgentRestless(A, 400)).violates(Invariant.NO_FLAPPING, "busy loop");
+        fork().happens(new TraceEvent.AgentRestless(A, 400)).violates(Invariant.NO_FLAPPING, "busy loop");
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.matriarch.simulator.invariant;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.InstanceTaskCompleted;
 import io.matriarch.protocol.event.InstanceTaskStarted;
 import io.matriarch.protocol.event.TaskKind;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import org.junit.jupiter.api.Test;
 
 class NoOperationStuckTest {
@@ -16,7 +16,7 @@ class NoOperationStuckTest {
 
     @Test
     void noticesAChangeThatDoesNotEnd() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .suspects(A)
                 .decides(2, A, B)
                 .heals()
@@ -27,7 +27,7 @@ class NoOperationStuckTest {
 
     @Test
     void noticesAWorkThatDoesNotEnd() {
-        var story = Story.ofAWholeCluster().heals();
+        var story = HistoryBuilder.ofAWholeCluster().heals();
         story.persists(new InstanceTaskStarted(story.operation(), B, TaskKind.REINIT, story.now()))
                 .at(60)
                 .endsWellUnder(A)
@@ -36,7 +36,7 @@ class NoOperationStuckTest {
 
     @Test
     void noticesAWorkThatIsForgottenForTheNext() {
-        var story = Story.ofAWholeCluster().heals();
+        var story = HistoryBuilder.ofAWholeCluster().heals();
         var next = story.operation();
         story.persists(new InstanceTaskStarted(story.operation(), B, TaskKind.REINIT, story.now()))
                 .persists(new InstanceTaskStarted(next, B, TaskKind.RESTART, story.now()))
@@ -48,9 +48,9 @@ class NoOperationStuckTest {
 
     @Test
     void noticesACommandThatNobodyAnswers() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .heals()
-                .happens(new Happening.CommandGiven(new ClusterCommand.Pause()))
+                .happens(new TraceEvent.CommandGiven(new ClusterCommand.Pause()))
                 .at(60)
                 .endsWellUnder(A)
                 .violates(RULE, "never answered");
@@ -58,11 +58,11 @@ class NoOperationStuckTest {
 
     @Test
     void isContentWithWhatHasEndedOrOnlyJustBegun() {
-        var story = Story.ofAWholeCluster().heals();
+        var story = HistoryBuilder.ofAWholeCluster().heals();
         var operation = story.operation();
         story.persists(new InstanceTaskStarted(operation, B, TaskKind.RESTART, story.now()))
-                .happens(new Happening.CommandGiven(new ClusterCommand.Pause()))
-                .happens(new Happening.CommandAnswered(new ClusterCommand.Pause(), true, "done"))
+                .happens(new TraceEvent.CommandGiven(new ClusterCommand.Pause()))
+                .happens(new TraceEvent.CommandAnswered(new ClusterCommand.Pause(), true, "done"))
                 .at(50)
                 .persists(new InstanceTaskCompleted(operation, B, story.now()))
                 .suspects(A)

@@ -16,14 +16,14 @@ import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.internal.site.SiteRole;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.protocol.spec.RestoreSpec;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.internal.lease.OnePrimaryAtATime;
-import io.matriarch.simulator.invariant.internal.scene.Revocations;
+import io.matriarch.simulator.invariant.internal.scene.StandbyDetachments;
 import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Vouches;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExtensions;
 import io.matriarch.simulator.invariant.internal.wal.NoLossWithoutConsent;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,12 +40,12 @@ class OperationCheckersTest {
     private static final InstanceId ONE = InstanceId.parse("pg-sim-1");
     private static final InstanceId TWO = InstanceId.parse("pg-sim-2");
     private static final Timeline FIRST = new Timeline(1);
-    private static final Restoration RESTORED =
-            new Restoration(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.empty(), false);
+    private static final RestoreSpec RESTORED =
+            new RestoreSpec(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.empty(), false);
 
     private final List<Violation> violations = new ArrayList<>();
-    private final Verdicts verdicts = new Verdicts(violations::add);
-    private final Scene scene = new Scene();
+    private final Findings verdicts = new Findings(violations::add);
+    private final ObservedState scene = new ObservedState();
     private final NoLossWithoutConsent commits =
             new NoLossWithoutConsent(scene, new Unreplicated(), new Rpo(1 << 20), verdicts);
 
@@ -87,7 +87,7 @@ class OperationCheckersTest {
                 Optional.empty(),
                 Optional.empty(),
                 now);
-        commits.on(1, new Happening.EventPersisted("cluster|pg-sim", 1, "writer", forced));
+        commits.on(1, new TraceEvent.EventPersisted("cluster|pg-sim", 1, "writer", forced));
         leads(TWO);
         assertThat(violations).isEmpty();
         assertThat(commits.losses()).hasSize(1);
@@ -99,7 +99,7 @@ class OperationCheckersTest {
     void aRestoreCoversTheRestoredPrimaryAndNoOther() {
         commits.on(1, writable(ONE));
         startsFailover(Optional.of(RESTORED));
-        commits.on(1, new Happening.WriteAcknowledged(1, ONE, FIRST, new Lsn(100), 0));
+        commits.on(1, new TraceEvent.WriteAcknowledged(1, ONE, FIRST, new Lsn(100), 0));
         losesAll(true);
 
         leads(ONE);
@@ -110,9 +110,9 @@ class OperationCheckersTest {
     @ValueSource(booleans = {true, false})
     void aRemovalGivesUpCommitsOnlyIfItDeletesData(boolean deleteData) {
         leads(ONE);
-        follows(Story.ofAWholeCluster()
+        follows(HistoryBuilder.ofAWholeCluster()
                 .persists(new ClusterRemovalStarted(new OperationId("op"), deleteData, Instant.EPOCH)));
-        commits.on(1, new Happening.DataReplaced(ONE, "deleted", false));
+        commits.on(1, new TraceEvent.DataReplaced(ONE, "deleted", false));
 
         losesAll(deleteData);
     }
@@ -121,7 +121,7 @@ class OperationCheckersTest {
     @ValueSource(booleans = {true, false})
     void anAdoptionGivesUpCommitsOnlyByForce(boolean forced) {
         leads(ONE);
-        follows(Story.ofAWholeCluster().adopts(Story.B, false, new Evidence.OrderedByOperator(forced, Instant.EPOCH)));
+        follows(HistoryBuilder.ofAWholeCluster().adopts(HistoryBuilder.B, false, new Evidence.OrderedByOperator(forced, Instant.EPOCH)));
 
         losesAll(forced);
     }
@@ -130,8 +130,8 @@ class OperationCheckersTest {
     @ValueSource(booleans = {true, false})
     void aReinitOfTheLeaderGivesUpCommitsOnlyInAStandbyCluster(boolean standby) {
         leads(ONE);
-        follows(Story.ofAWholeCluster().adopts(Story.A, standby));
-        commits.on(1, new Happening.CommandGiven(new ClusterCommand.Reinit(Story.A)));
+        follows(HistoryBuilder.ofAWholeCluster().adopts(HistoryBuilder.A, standby));
+        commits.on(1, new TraceEvent.CommandGiven(new ClusterCommand.Reinit(HistoryBuilder.A)));
 
         losesAll(standby);
     }
@@ -140,11 +140,11 @@ class OperationCheckersTest {
     @CsvSource({"FENCED, false, true", "FENCED, true, false", "WRITABLE, false, false"})
     void aRejoinGivesUpOnlyEarlierCommitsOfAReplacedSite(SiteRole role, boolean writesLater, boolean consented) {
         leads(ONE);
-        follows(Story.ofAWholeCluster()
+        follows(HistoryBuilder.ofAWholeCluster()
                 .persists(new SiteRoleChanged(SiteRecord.of(1, role), Optional.empty(), "", Instant.EPOCH)));
-        commits.on(1, new Happening.CommandGiven(new ClusterCommand.Site(new SiteRequest.Rejoin(), false)));
+        commits.on(1, new TraceEvent.CommandGiven(new ClusterCommand.Site(new SiteRequest.Rejoin(), false)));
         if (writesLater) {
-            commits.on(2, new Happening.WriteAcknowledged(2, ONE, FIRST, new Lsn(200), 0));
+            commits.on(2, new TraceEvent.WriteAcknowledged(2, ONE, FIRST, new Lsn(200), 0));
         }
 
         losesAll(consented);
@@ -153,7 +153,7 @@ class OperationCheckersTest {
     @Test
     void aSecondWritableServerIsAViolation() {
         var checker = new OnePrimaryAtATime(
-                scene, new Revocations(scene, new Vouches(scene, Duration.ofSeconds(10))), verdicts);
+                scene, new StandbyDetachments(scene, new DeadlineExtensions(scene, Duration.ofSeconds(10))), verdicts);
         scene.on(1, writable(ONE));
         checker.on(2, writable(TWO));
         assertThat(violations)
@@ -161,9 +161,9 @@ class OperationCheckersTest {
                 .containsExactly("pg-sim-2 becomes writable while pg-sim-1 is");
     }
 
-    private void follows(Story story) {
+    private void follows(HistoryBuilder story) {
         for (var event : story.journal()) {
-            var persisted = new Happening.EventPersisted("cluster|pg-sim", 1, "writer", event);
+            var persisted = new TraceEvent.EventPersisted("cluster|pg-sim", 1, "writer", event);
             commits.on(1, persisted);
             scene.on(1, persisted);
         }
@@ -173,13 +173,13 @@ class OperationCheckersTest {
     @Test
     void aRestoreThatWasAbortedCoversNoLaterFailover() {
         leads(ONE);
-        commits.on(1, new Happening.WriteAcknowledged(1, ONE, FIRST, new Lsn(5 << 20), 0));
+        commits.on(1, new TraceEvent.WriteAcknowledged(1, ONE, FIRST, new Lsn(5 << 20), 0));
         startsFailover(Optional.of(RESTORED));
         startsFailover(Optional.empty());
         losesAll(false);
     }
 
-    private void startsFailover(Optional<Restoration> restored) {
+    private void startsFailover(Optional<RestoreSpec> restored) {
         var now = Instant.EPOCH;
         var started = new FailoverStarted(
                 new OperationId("op"),
@@ -199,7 +199,7 @@ class OperationCheckersTest {
                 Optional.empty(),
                 Optional.empty(),
                 now);
-        commits.on(1, new Happening.EventPersisted("cluster|pg-sim", 1, "writer", started));
+        commits.on(1, new TraceEvent.EventPersisted("cluster|pg-sim", 1, "writer", started));
     }
 
     private void losesAll(boolean consented) {
@@ -212,16 +212,16 @@ class OperationCheckersTest {
 
     private void leads(InstanceId id) {
         commits.on(1, writable(id));
-        commits.on(1, new Happening.WriteAcknowledged(1, id, FIRST, new Lsn(100), 0));
+        commits.on(1, new TraceEvent.WriteAcknowledged(1, id, FIRST, new Lsn(100), 0));
     }
 
     private void aborts(boolean force) {
         commits.on(
-                1, new Happening.CommandAnswered(new ClusterCommand.Abort(Optional.empty(), force), true, "accepted"));
+                1, new TraceEvent.CommandAnswered(new ClusterCommand.Abort(Optional.empty(), force), true, "accepted"));
     }
 
-    private static Happening writable(InstanceId id) {
-        return new Happening.BecameWritable(id, FIRST, FIRST, Lsn.ZERO);
+    private static TraceEvent writable(InstanceId id) {
+        return new TraceEvent.BecameWritable(id, FIRST, FIRST, Lsn.ZERO);
     }
 
     /** Only its writer has a commit. */

@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.BootstrapCompleted;
@@ -23,11 +23,11 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening.Built;
-import io.matriarch.simulator.history.Happening.CommandAnswered;
-import io.matriarch.simulator.history.Happening.CommandGiven;
-import io.matriarch.simulator.history.Happening.JournalRead;
-import io.matriarch.simulator.history.Happening.StreamingEnded;
+import io.matriarch.simulator.history.TraceEvent.Built;
+import io.matriarch.simulator.history.TraceEvent.CommandAnswered;
+import io.matriarch.simulator.history.TraceEvent.CommandGiven;
+import io.matriarch.simulator.history.TraceEvent.JournalRead;
+import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class StandbyClustersFollowTest {
     private static final InstanceId OUTSIDE = InstanceId.parse("pg-elsewhere-1");
     private static final ClusterSettings INDEPENDENT = ClusterSettings.defaults();
     private static final ClusterSettings STANDBY =
-            INDEPENDENT.withInterior(INDEPENDENT.inside().from(SERVER));
+            INDEPENDENT.withInterior(INDEPENDENT.databaseSettings().from(SERVER));
 
     private static final List<InstanceSpec> INSTANCES = List.of(
             new InstanceSpec(A, new NodeAddress("10.0.0.1"), DeclaredRole.PRIMARY),
@@ -46,9 +46,9 @@ class StandbyClustersFollowTest {
             new InstanceSpec(C, new NodeAddress("10.0.0.3"), DeclaredRole.REPLICA));
 
     /** A leads and streams from outside, the others from it, at ten seconds. */
-    private static Story aStandbyCluster() {
-        var story = Story.begin().at(1).happens(new JournalRead(Story.ORCHESTRATOR));
-        declared(story, STANDBY).persists(new ClusterRegistered(Story.CLUSTER, STANDBY, story.now()));
+    private static HistoryBuilder aStandbyCluster() {
+        var story = HistoryBuilder.begin().at(1).happens(new JournalRead(HistoryBuilder.ORCHESTRATOR));
+        declared(story, STANDBY).persists(new ClusterRegistered(HistoryBuilder.CLUSTER, STANDBY, story.now()));
         INSTANCES.forEach(instance -> story.persists(new InstanceAdded(instance, story.now())));
         story.persists(new BootstrapStarted(story.operation(), new Epoch(1), A, story.now()))
                 .pledges(A, 1)
@@ -61,18 +61,18 @@ class StandbyClustersFollowTest {
         return story.happens(new Built()).at(10);
     }
 
-    private static Story declared(Story story, ClusterSettings settings) {
-        var command = new ClusterCommand.Apply(new ClusterSpec(Story.CLUSTER, settings, INSTANCES));
+    private static HistoryBuilder declared(HistoryBuilder story, ClusterSettings settings) {
+        var command = new ClusterCommand.Apply(new ClusterSpec(HistoryBuilder.CLUSTER, settings, INSTANCES));
         return story.happens(new CommandGiven(command)).happens(new CommandAnswered(command, true, "accepted"));
     }
 
-    private static Story promoted(Story story) {
+    private static HistoryBuilder promoted(HistoryBuilder story) {
         return story.persists(
                 new PromotionStarted(story.operation(), new Epoch(2), A, SERVER, "is declared so", story.now()));
     }
 
-    private static FakeTruth truth(Story story) {
-        var truth = FakeTruth.led(A, story.journal());
+    private static FakeFinalState truth(HistoryBuilder story) {
+        var truth = FakeFinalState.led(A, story.journal());
         truth.writable.clear();
         truth.upstreams.put(A, OUTSIDE);
         return truth;
@@ -106,7 +106,7 @@ class StandbyClustersFollowTest {
         lostItsUpstream().at(20).streams(A, OUTSIDE).at(42).happens(new Built()).keeps(Invariant.NO_OPERATION_STUCK);
     }
 
-    private static Story lostItsUpstream() {
+    private static HistoryBuilder lostItsUpstream() {
         return aStandbyCluster()
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .happens(new StreamingEnded(A, "the machine is gone"));

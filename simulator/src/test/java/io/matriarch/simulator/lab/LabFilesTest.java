@@ -2,7 +2,7 @@ package io.matriarch.simulator.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.Host;
+import io.matriarch.installation.LocalHost;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 
 final class LabFilesTest {
 
-    private static final List<Host> HOSTS = List.of(
-            new Host(LabFiles.CLUSTER.instance(1), "10.99.0.11", List.of()),
-            new Host(LabFiles.CLUSTER.instance(2), "10.99.0.12", List.of()));
+    private static final List<LocalHost> HOSTS = List.of(
+            new LocalHost(LabFiles.CLUSTER.instance(1), "10.99.0.11", List.of()),
+            new LocalHost(LabFiles.CLUSTER.instance(2), "10.99.0.12", List.of()));
 
     @Test
     void writesAnInventoryWithTheBoundsUnderTest() {
-        var settings = ClusterSettings.defaults().withBounds(Duration.ofSeconds(45), 0);
+        var settings = ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(45), 0);
 
         assertThat(LabFiles.inventory(HOSTS, settings)).startsWith("""
                 all:
@@ -35,7 +35,7 @@ final class LabFilesTest {
 
     @Test
     void writesFractionsOfASecondAsWell() {
-        var settings = ClusterSettings.defaults().withBounds(Duration.ofMillis(10_500), 1);
+        var settings = ClusterSettings.defaults().withRtoAndRpo(Duration.ofMillis(10_500), 1);
 
         assertThat(LabFiles.inventory(HOSTS, settings)).contains("pg_rto: 10.5\n");
     }

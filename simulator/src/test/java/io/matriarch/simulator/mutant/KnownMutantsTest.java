@@ -41,7 +41,7 @@ class KnownMutantsTest {
     @Test
     void isLongEnough() {
         assertThat(KnownMutants.all()).hasSizeGreaterThanOrEqualTo(40);
-        assertThat(KnownMutants.all()).extracting(Mutant::family).contains(Family.values());
+        assertThat(KnownMutants.all()).extracting(Mutant::family).contains(MutantFamily.values());
     }
 
     @Test
@@ -57,7 +57,7 @@ class KnownMutantsTest {
 
     @Test
     void isFollowedByDrillsThatCanBeKeptAndReadAgain() {
-        var drills = Drills.all(io.matriarch.simulator.trial.TrialSettings.defaults(
+        var drills = MutantScenarios.all(io.matriarch.simulator.trial.TrialSettings.defaults(
                 io.matriarch.simulator.calibration.GuessedCalibration.guessed()));
         assertThat(drills).hasSizeGreaterThan(100);
         assertThat(drills).extracting(StoredPlan::name).doesNotHaveDuplicates();

@@ -55,10 +55,10 @@ class MutantsTest {
     private static MutantResult run(Mutation mutation, Check check) throws InterruptedException {
         var mutant = new Mutant(
                 "sample",
-                Family.PROTOCOL,
+                MutantFamily.PROTOCOL,
                 "something is wrong",
                 List.of(mutation),
-                Exposure.drawn("calm"),
+                FaultScenario.drawn("calm"),
                 Invariant.LOSS_WITHIN_RPO,
                 5);
         var heard = new ArrayList<MutantResult>();

@@ -23,7 +23,7 @@ class RewritingTest {
     void letsAMethodDoNothingButReturn() {
         assertThat(said(Mutation.alwaysReturn(SAMPLE + "isLoud", Constants.FALSE)))
                 .isEqualTo("2 x Wilhelmina! false 3 1 false");
-        assertThat(said(Mutation.alwaysReturn(SAMPLE + "numbers", Constants.NO_ONE)))
+        assertThat(said(Mutation.alwaysReturn(SAMPLE + "numbers", Constants.EMPTY_LIST)))
                 .isEqualTo("2 x Wilhelmina! true 0 1 true");
         assertThat(said(Mutation.alwaysReturn(SAMPLE + "count", Constants.NOTHING)))
                 .isEqualTo("2 x Wilhelmina! true 3 0 true");

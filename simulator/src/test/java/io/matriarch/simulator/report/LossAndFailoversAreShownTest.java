@@ -14,12 +14,12 @@ class LossAndFailoversAreShownTest {
     private final Tally tally = new Tally();
 
     private Report report() {
-        return Conclusion.ofTrials(MadeUpTrials.facts("swarm", tally.trials()), MadeUpTrials.SETTINGS, tally);
+        return ReportAssembler.ofTrials(SyntheticTrials.facts("swarm", tally.trials()), SyntheticTrials.SETTINGS, tally);
     }
 
     private void lose(long bytes, Optional<String> exemption) {
         tally.add(
-                MadeUpTrials.with(1, List.of(), List.of(), List.of(new Loss("node-cut-off", 1, bytes, 3, exemption))));
+                SyntheticTrials.with(1, List.of(), List.of(), List.of(new Loss("node-cut-off", 1, bytes, 3, exemption))));
     }
 
     @Test
@@ -50,9 +50,9 @@ class LossAndFailoversAreShownTest {
 
     @Test
     void needlessFailoversAndJournalEventsAreSummedUp() {
-        tally.add(MadeUpTrials.busy(1, new Disruptions(0, 0, 4)));
+        tally.add(SyntheticTrials.busy(1, new Disruptions(0, 0, 4)));
         assertThat(report().exitCode()).isZero();
-        tally.add(MadeUpTrials.busy(2, new Disruptions(1, 2, 9)));
+        tally.add(SyntheticTrials.busy(2, new Disruptions(1, 2, 9)));
         var report = report();
         assertThat(report.exitCode()).isOne();
         assertThat(report.needlessFailovers()).contains(new Report.NeedlessFailovers(2, 1, 1, 2, 13, 9));

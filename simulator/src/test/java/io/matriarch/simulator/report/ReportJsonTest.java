@@ -46,20 +46,20 @@ class ReportJsonTest {
 
     private static Comparison comparison() {
         var comparison = new Comparison();
-        comparison.addReal(MadeUpTrials.result(1));
-        comparison.addSimulated(MadeUpTrials.result(1));
+        comparison.addReal(SyntheticTrials.result(1));
+        comparison.addSimulated(SyntheticTrials.result(1));
         return comparison;
     }
 
     private static Report everything() {
-        var tally = MadeUpTrials.tally(300);
-        tally.add(MadeUpTrials.violating(301, Invariant.LOSS_WITHIN_RPO, "2 MiB were lost"));
-        tally.add(MadeUpTrials.excusing(302, "13 agent gone", 7));
-        tally.add(MadeUpTrials.excusing(303, "13 machine stalled past its lease", 1));
-        tally.add(MadeUpTrials.busy(304, new Disruptions(0, 0, 2)));
-        var trials = Conclusion.ofDeterminism(
-                MadeUpTrials.facts("single-fault", 301),
-                MadeUpTrials.SETTINGS,
+        var tally = SyntheticTrials.tally(300);
+        tally.add(SyntheticTrials.violating(301, Invariant.LOSS_WITHIN_RPO, "2 MiB were lost"));
+        tally.add(SyntheticTrials.excusing(302, "13 agent gone", 7));
+        tally.add(SyntheticTrials.excusing(303, "13 machine stalled past its lease", 1));
+        tally.add(SyntheticTrials.busy(304, new Disruptions(0, 0, 2)));
+        var trials = ReportAssembler.ofDeterminism(
+                SyntheticTrials.facts("single-fault", 301),
+                SyntheticTrials.SETTINGS,
                 tally,
                 new Report.Determinism(301, 1, List.of(5L)));
         var mutant = new Report.MutantRow("no-margin", "lease", "no margin", true, true, 3, "invariant 13");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SummaryTextTest {
 
-    private final Tally tally = MadeUpTrials.tally(200);
+    private final Tally tally = SyntheticTrials.tally(200);
 
     @Test
     void isReadInTenSeconds() {
@@ -34,7 +34,7 @@ class SummaryTextTest {
 
     @Test
     void namesSeedsThatFailedAndHowToReplayTheWorst() {
-        tally.add(MadeUpTrials.violating(201, Invariant.KEY_BEFORE_PROMOTION, "pg-test-2 was promoted without it"));
+        tally.add(SyntheticTrials.violating(201, Invariant.KEY_BEFORE_PROMOTION, "pg-test-2 was promoted without it"));
         assertThat(lines())
                 .anyMatch(line -> line.startsWith("SAFETY invariant 15") && line.contains("seeds 201"))
                 .anyMatch(line -> line.contains("matriarch simulate --replay 201"))
@@ -45,10 +45,10 @@ class SummaryTextTest {
 
     @Test
     void saysWhatIsNotCounted() {
-        tally.add(MadeUpTrials.with(
+        tally.add(SyntheticTrials.with(
                 300,
                 List.of(),
-                List.of(MadeUpTrials.outage("etcd-frozen", 9, 9, 9, 9, Optional.of("etcd had no quorum"))),
+                List.of(SyntheticTrials.outage("etcd-frozen", 9, 9, 9, 9, Optional.of("etcd had no quorum"))),
                 List.of()));
         assertThat(lines()).anyMatch(line -> line.contains("excluded: "));
     }
@@ -56,9 +56,9 @@ class SummaryTextTest {
     @Test
     void listsKnownBugsApartFromLimitsOfTheDesign() {
         var only = new Tally();
-        only.add(MadeUpTrials.excusing(1, "1 machine stalled past its lease", 7));
-        only.add(MadeUpTrials.excusing(1, "16 standby in quorum mode that connected by itself", 1));
-        only.add(MadeUpTrials.excusing(1, "13 a reason that is not classified", 1));
+        only.add(SyntheticTrials.excusing(1, "1 machine stalled past its lease", 7));
+        only.add(SyntheticTrials.excusing(1, "16 standby in quorum mode that connected by itself", 1));
+        only.add(SyntheticTrials.excusing(1, "13 a reason that is not classified", 1));
         assertThat(SummaryText.exemptions(only.exemptions()))
                 .map(String::strip)
                 .containsExactly(
@@ -71,18 +71,18 @@ class SummaryTextTest {
 
     @Test
     void saysFiguresAsPeopleDo() {
-        assertThat(Words.millis(498)).isEqualTo("498 ms");
-        assertThat(Words.millis(1_234)).isEqualTo("1.23 s");
-        assertThat(Words.millis(30_000)).isEqualTo("30 s");
-        assertThat(Words.millis(125_000)).isEqualTo("2 min 5 s");
-        assertThat(Words.bytes(1_048_576)).isEqualTo("1 MiB");
-        assertThat(Words.bytes(12_800)).isEqualTo("12.5 KiB");
-        assertThat(Words.counted(1, "trial")).isEqualTo("1 trial");
-        assertThat(Words.counted(20_000, "trial")).isEqualTo("20,000 trials");
+        assertThat(Units.millis(498)).isEqualTo("498 ms");
+        assertThat(Units.millis(1_234)).isEqualTo("1.23 s");
+        assertThat(Units.millis(30_000)).isEqualTo("30 s");
+        assertThat(Units.millis(125_000)).isEqualTo("2 min 5 s");
+        assertThat(Units.bytes(1_048_576)).isEqualTo("1 MiB");
+        assertThat(Units.bytes(12_800)).isEqualTo("12.5 KiB");
+        assertThat(Units.counted(1, "trial")).isEqualTo("1 trial");
+        assertThat(Units.counted(20_000, "trial")).isEqualTo("20,000 trials");
     }
 
     private List<String> lines() {
         return SummaryText.of(
-                Conclusion.ofTrials(MadeUpTrials.facts("single-fault", 200), MadeUpTrials.SETTINGS, tally));
+                ReportAssembler.ofTrials(SyntheticTrials.facts("single-fault", 200), SyntheticTrials.SETTINGS, tally));
     }
 }

@@ -2,7 +2,7 @@ package io.matriarch.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.report.MadeUpTrials;
+import io.matriarch.simulator.report.SyntheticTrials;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -46,6 +46,6 @@ class ProgressLineTest {
 
     private void pass(ProgressLine progress, Duration duration) {
         nanos += duration.toNanos();
-        progress.on(MadeUpTrials.tally(100), 1_000);
+        progress.on(SyntheticTrials.tally(100), 1_000);
     }
 }

@@ -50,7 +50,7 @@ class SettingsFileTest {
 
     @Test
     void anEmptyFileChangesNothing() {
-        assertThat(loaded("")).isEqualTo(new OwnSettings(DEFAULTS, false, Optional.empty()));
+        assertThat(loaded("")).isEqualTo(new CustomSettings(DEFAULTS, false, Optional.empty()));
     }
 
     @Test
@@ -113,7 +113,7 @@ class SettingsFileTest {
                 .isInstanceOf(Invalid.class);
     }
 
-    private OwnSettings loaded(String text) {
+    private CustomSettings loaded(String text) {
         return switch (read(text)) {
             case Loaded(var settings) -> settings;
             case Invalid(var errors) -> throw new AssertionError(errors);

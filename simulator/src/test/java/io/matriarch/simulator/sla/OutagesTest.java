@@ -25,8 +25,8 @@ import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Troubles;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.FaultLog;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,33 +43,33 @@ class OutagesTest {
     private static final OperationId OPERATION = new OperationId("op");
     private static final Instant AT = VirtualTime.START;
 
-    private final Troubles troubles = new Troubles();
+    private final FaultLog troubles = new FaultLog();
     private final Outages outages = new Outages(troubles);
 
-    private OutagesTest at(long millis, Happening happening) {
-        troubles.on(millis * 1_000_000, happening);
-        outages.on(millis * 1_000_000, happening);
+    private OutagesTest at(long millis, TraceEvent traceEvent) {
+        troubles.on(millis * 1_000_000, traceEvent);
+        outages.on(millis * 1_000_000, traceEvent);
         return this;
     }
 
     private OutagesTest acknowledged(long millis, InstanceId by) {
-        return at(millis, new Happening.WriteAcknowledged(1, by, new Timeline(1), new Lsn(1), millis * 1_000_000));
+        return at(millis, new TraceEvent.WriteAcknowledged(1, by, new Timeline(1), new Lsn(1), millis * 1_000_000));
     }
 
     private OutagesTest writable(long millis, InstanceId instance) {
-        return at(millis, new Happening.BecameWritable(instance, new Timeline(1), new Timeline(1), new Lsn(1)));
+        return at(millis, new TraceEvent.BecameWritable(instance, new Timeline(1), new Timeline(1), new Lsn(1)));
     }
 
     private OutagesTest ceased(long millis, InstanceId instance) {
-        return at(millis, new Happening.CeasedToBeWritable(instance, "it stopped"));
+        return at(millis, new TraceEvent.CeasedToBeWritable(instance, "it stopped"));
     }
 
     private OutagesTest persisted(long millis, ClusterEvent event) {
-        return at(millis, new Happening.EventPersisted("x", 1, "w", event));
+        return at(millis, new TraceEvent.EventPersisted("x", 1, "w", event));
     }
 
     private OutagesTest faulty(long millis, Fault fault, InstanceId on) {
-        return at(millis, new Happening.FaultBegan(new PlannedFault(Duration.ZERO, Duration.ZERO, fault), on.value()));
+        return at(millis, new TraceEvent.FaultBegan(new PlannedFault(Duration.ZERO, Duration.ZERO, fault), on.value()));
     }
 
     private static void assertParts(Outage outage, long detect, long fence, long promote, long route) {
@@ -83,11 +83,11 @@ class OutagesTest {
     void noBoundAppliesWhileALeaderMayAcknowledgeAlone() {
         var first = StandbySet.of(List.of(B));
         var begun = StandbyRecord.succeeding(Optional.empty(), new Epoch(1), first);
-        at(0, new Happening.Built())
-                .at(50, new Happening.StandbysRecorded(begun, 1))
+        at(0, new TraceEvent.Built())
+                .at(50, new TraceEvent.StandbysRecorded(begun, 1))
                 .acknowledged(100, A)
                 .acknowledged(1_000, A)
-                .at(1_100, new Happening.StandbysRecorded(begun.arrived(), 2))
+                .at(1_100, new TraceEvent.StandbysRecorded(begun.completed(), 2))
                 .acknowledged(1_200, A)
                 .acknowledged(2_000, A);
         assertThat(outages.all())
@@ -97,12 +97,12 @@ class OutagesTest {
 
     @Test
     void splitsARestartInPlace() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .acknowledged(100, A)
                 .faulty(150, new Fault.PostmasterKilled(Target.LEADER), A)
                 .ceased(150, A)
                 .persisted(200, new LeaderRestartOrdered(OPERATION, new Epoch(1), A, List.of(), List.of(), "", AT))
-                .at(300, new Happening.WorkBegun(A, new ServerWork.StartPrimary(), new Epoch(1)))
+                .at(300, new TraceEvent.WorkBegun(A, new ServerWork.StartPrimary(), new Epoch(1)))
                 .writable(800, A)
                 .acknowledged(850, A);
         assertThat(outages.all()).singleElement().satisfies(outage -> {
@@ -118,11 +118,11 @@ class OutagesTest {
     }
 
     private void switchOver() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .persisted(50, new SwitchoverStarted(OPERATION, new Epoch(2), A, B, List.of(), AT))
                 .acknowledged(100, A)
                 .ceased(150, A)
-                .at(300, new Happening.KeyTaken(B.value(), new Epoch(2), 1))
+                .at(300, new TraceEvent.KeyTaken(B.value(), new Epoch(2), 1))
                 .writable(350, B)
                 .persisted(360, new SwitchoverCompleted(OPERATION, new Epoch(2), B, new Timeline(2), List.of(), AT))
                 .acknowledged(450, B);
@@ -141,7 +141,7 @@ class OutagesTest {
 
     @Test
     void countsAsRoutingWhatHappenedOnlyBetweenClientsAndServer() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .acknowledged(100, A)
                 .faulty(110, new Fault.CutFromClients(Target.LEADER), A)
                 .acknowledged(900, A);
@@ -153,7 +153,7 @@ class OutagesTest {
 
     @Test
     void countsNoShortPause() {
-        at(0, new Happening.Built()).acknowledged(100, A).acknowledged(290, A);
+        at(0, new TraceEvent.Built()).acknowledged(100, A).acknowledged(290, A);
         assertThat(outages.all()).isEmpty();
     }
 
@@ -186,14 +186,14 @@ class OutagesTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 AT))
-                .at(millis + 10, new Happening.KeyTaken(B.value(), new Epoch(2), 1))
+                .at(millis + 10, new TraceEvent.KeyTaken(B.value(), new Epoch(2), 1))
                 .writable(millis + 50, B)
                 .acknowledged(millis + 70, B);
     }
 
     @Test
     void doesNotCountTheWaitForALeaseAsDetection() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .acknowledged(100, A)
                 .ceased(150, A)
                 .suspected(2_100)
@@ -203,7 +203,7 @@ class OutagesTest {
 
     @Test
     void hasNothingToDetectOfALeaderThatIsSuspectedAlready() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .suspected(50)
                 .acknowledged(100, A)
                 .ceased(150, A)
@@ -213,7 +213,7 @@ class OutagesTest {
 
     @Test
     void countsAFailoverHoweverShort() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .acknowledged(100, A)
                 .ceased(110, A)
                 .suspected(120)
@@ -224,18 +224,18 @@ class OutagesTest {
     @Test
     void doesNotBlameRoutingForALeaderThatHungAndCameBack() {
         var hang = new PlannedFault(Duration.ZERO, Duration.ofSeconds(8), new Fault.PostmasterHung(Target.LEADER));
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .acknowledged(100, A)
-                .at(100, new Happening.FaultBegan(hang, A.value()))
+                .at(100, new TraceEvent.FaultBegan(hang, A.value()))
                 .suspected(1_100)
-                .at(8_100, new Happening.FaultEnded(hang, A.value()))
+                .at(8_100, new TraceEvent.FaultEnded(hang, A.value()))
                 .acknowledged(8_200, A);
         assertThat(outages.all()).singleElement().satisfies(outage -> assertParts(outage, 1_000, 7_000, 0, 100));
     }
 
     @Test
     void countsOnceWhereItIsSeenLateThatAServerIsWritable() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .acknowledged(100, A)
                 .acknowledged(900, B)
                 .writable(905, B)
@@ -245,7 +245,7 @@ class OutagesTest {
 
     @Test
     void anUpgradeExcusesOnlyTheOutageInWhichItStopsTheCluster() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .persisted(50, upgrade(UpgradePhase.REHEARSING))
                 .acknowledged(100, A)
                 .acknowledged(1_000, A)
@@ -261,7 +261,7 @@ class OutagesTest {
 
     @Test
     void aRemovalExcusesNoOutageOfTheNextCluster() {
-        at(0, new Happening.Built())
+        at(0, new TraceEvent.Built())
                 .persisted(50, new ClusterRemovalStarted(OPERATION, false, AT))
                 .acknowledged(100, A)
                 .persisted(900, new ClusterRegistered(A.cluster(), ClusterSettings.defaults(), AT))

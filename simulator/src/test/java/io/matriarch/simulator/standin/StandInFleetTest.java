@@ -37,7 +37,7 @@ class StandInFleetTest {
     private static final InstanceId PRIMARY = InstanceId.parse("pg-test-1");
     private static final InstanceId STANDBY = InstanceId.parse("pg-test-2");
     private static final NodeAddress ADDRESS = new NodeAddress("127.1.0.1");
-    private static final ClusterSettings QUORUM = ClusterSettings.defaults().withBounds(Duration.ofSeconds(30), 0);
+    private static final ClusterSettings QUORUM = ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0);
 
     private final List<AgentReport> reports = new ArrayList<>();
     private long nanos;
@@ -191,7 +191,7 @@ class StandInFleetTest {
         }
 
         @Override
-        public Optional<SortedMap<String, String>> shown(List<String> names, Duration patience) {
+        public Optional<SortedMap<String, String>> readPublished(List<String> names, Duration patience) {
             throw new UnsupportedOperationException();
         }
 

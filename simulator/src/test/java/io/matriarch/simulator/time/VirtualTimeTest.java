@@ -28,7 +28,7 @@ class VirtualTimeTest {
 
     @Test
     void manyThingsKeepTheirOrder() {
-        var random = new Chance(1).of("test");
+        var random = new RandomSource(1).of("test");
         var seen = new ArrayList<Long>();
         for (var i = 0; i < 5_000; i++) {
             var at = random.nextLong(1_000);
@@ -73,10 +73,10 @@ class VirtualTimeTest {
 
     @Test
     void manyThingsKeepTheirOrderHoweverOftenTheyAreMovedOrCancelled() {
-        var random = new Chance(2).of("test");
+        var random = new RandomSource(2).of("test");
         var seen = new ArrayList<Long>();
         var expected = new ArrayList<Long>();
-        var all = new ArrayList<Appointment>();
+        var all = new ArrayList<MovableEvent>();
         var at = new long[3_000];
         for (var i = 0; i < at.length; i++) {
             var mine = i;

@@ -14,7 +14,7 @@ import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
 import io.matriarch.simulator.invariant.Violation;
@@ -117,7 +117,7 @@ class DurabilityChangeTest {
     @Test
     void strictnessChangesWhileNoStandbyIsLeft() {
         build(0);
-        var injection = new Injection(world);
+        var injection = new FaultInjector(world);
         for (var target : List.of(Target.STANDBY, Target.CANDIDATE)) {
             injection.begin(new PlannedFault(Duration.ZERO, Duration.ofMinutes(5), new Fault.HostCrashed(target)));
             runs(Duration.ofSeconds(1));
@@ -144,29 +144,29 @@ class DurabilityChangeTest {
         var history = new History(runtime.time(), History.Precision.MOMENTS);
         // What may be lost is asked for by the looser of the two.
         history.listen(
-                Checkers.all(Bounds.USUAL, new WorldDisks(instance -> world.node(instance)), false, violations::add));
+                Checkers.all(Bounds.DEFAULT, new WorldDisks(instance -> world.node(instance)), false, violations::add));
         history.listen(this::heard);
         world = new World(runtime, settings, new FaultPlan(3, List.of()), 7, history);
         world.orchestrators.start();
         world.orchestrators.execute(new ClusterCommand.Apply(world.spec), _ -> {});
         runs(Duration.ofSeconds(10));
-        assertThat(world.isWhole()).isTrue();
-        history.note(new Happening.Built());
+        assertThat(world.isHealthy()).isTrue();
+        history.note(new TraceEvent.Built());
         world.clients.start();
         writesGetThrough();
     }
 
-    private void heard(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.WriteAcknowledged _ -> acknowledged++;
-            case Happening.StandbysRecorded(var record, var _) -> records.add(record);
-            case Happening.EventPersisted(var _, var _, var _, FailoverStarted started) -> failovers.add(started);
+    private void heard(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged _ -> acknowledged++;
+            case TraceEvent.StandbysRecorded(var record, var _) -> records.add(record);
+            case TraceEvent.EventPersisted(var _, var _, var _, FailoverStarted started) -> failovers.add(started);
             default -> {}
         }
     }
 
     private void applied(long rpoBytes) {
-        applied(world.spec.settings().withBounds(ClusterSettings.DEFAULT_RTO, rpoBytes));
+        applied(world.spec.settings().withRtoAndRpo(ClusterSettings.DEFAULT_RTO, rpoBytes));
     }
 
     private void applied(SyncPolicy policy) {
@@ -181,7 +181,7 @@ class DurabilityChangeTest {
 
     private void theLeaderLosesItsPower() {
         var lost = new PlannedFault(Duration.ZERO, Duration.ofMinutes(5), new Fault.PowerLost(Target.LEADER));
-        new Injection(world).begin(lost);
+        new FaultInjector(world).begin(lost);
     }
 
     private void writesGetThrough() {

@@ -11,7 +11,7 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
@@ -35,15 +35,15 @@ class ExemptionsEndTest {
                 + ", {'at': '80s', 'lasts': '3600s', 'fault': 'host-crashed', 'target': 'leader'}]}";
         var journal = new ArrayList<ClusterEvent>();
 
-        assertThat(violations(plan, (_, happening) -> {
-                    if (happening instanceof Happening.EventPersisted persisted) {
+        assertThat(violations(plan, (_, traceEvent) -> {
+                    if (traceEvent instanceof TraceEvent.EventPersisted persisted) {
                         journal.add(persisted.event());
                     }
                 }))
                 .isEmpty();
         assertThat(journal).anyMatch(shows);
-        assertThat(violations(plan, (world, happening) -> {
-                    if (happening instanceof Happening.FaultBegan began
+        assertThat(violations(plan, (world, traceEvent) -> {
+                    if (traceEvent instanceof TraceEvent.FaultBegan began
                             && began.fault().fault() instanceof Fault.HostCrashed) {
                         world.etcd.loseQuorum(true);
                     }
@@ -81,8 +81,8 @@ class ExemptionsEndTest {
                   {'at': '20s', 'fault': 'command', 'name': 'force-failover'}]}""";
 
         assertThat(violations(plan, (_, _) -> {})).isEmpty();
-        assertThat(violations(plan, (world, happening) -> {
-                    if (happening instanceof Happening.EventPersisted(var _, var _, var _, FailoverStarted _)) {
+        assertThat(violations(plan, (world, traceEvent) -> {
+                    if (traceEvent instanceof TraceEvent.EventPersisted(var _, var _, var _, FailoverStarted _)) {
                         world.time.afterNanos(1, () -> {
                             world.all().forEach(Node::loseData);
                             world.all().forEach(Node::boot);
@@ -93,11 +93,11 @@ class ExemptionsEndTest {
                 .anyMatch(what -> what.endsWith("which no decision or consent names"));
     }
 
-    private static List<String> violations(String json, BiConsumer<World, Happening> harm) {
+    private static List<String> violations(String json, BiConsumer<World, TraceEvent> harm) {
         var plan = ((PlanReading.Read) PlanFile.read("plan.json", json.replace('\'', '"'))).plan();
         var settings = TrialSettings.defaults(Calibration.shipped()).of(plan);
         try (var trial = new Trial(
-                AkkaRuntime.create(), world -> world.history.listen((_, happening) -> harm.accept(world, happening)))) {
+                AkkaRuntime.create(), world -> world.history.listen((_, traceEvent) -> harm.accept(world, traceEvent)))) {
             return trial.run(settings, plan.plan(), 1, History.Precision.MOMENTS).violations().stream()
                     .map(Violation::what)
                     .toList();

@@ -14,7 +14,7 @@ import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.time.VirtualTime;
@@ -97,8 +97,8 @@ final class ExplainedTrialsTest {
     }
 
     private TrialResult run(TrialSettings settings, FaultPlan plan, long seed) {
-        var result = TRIAL.run(settings, plan, seed, History.Precision.MOMENTS, (_, happening) -> {
-            if (happening instanceof Happening.EventPersisted(var _, var sequence, var _, var event)) {
+        var result = TRIAL.run(settings, plan, seed, History.Precision.MOMENTS, (_, traceEvent) -> {
+            if (traceEvent instanceof TraceEvent.EventPersisted(var _, var sequence, var _, var event)) {
                 log.add(new EventLog.Entry(
                         sequence, CODEC.decodeEvent(EventManifests.of(event).toString(), CODEC.encode(event))));
             }

@@ -6,7 +6,7 @@ import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class HeavyTailsTest {
 
     private static List<PlannedFault> draw(List<PlannedFault> planned) {
-        return HeavyTails.draw(new Chance(1).of("test"), Duration.ofHours(1), planned);
+        return HeavyTails.draw(new RandomSource(1).of("test"), Duration.ofHours(1), planned);
     }
 
     @Test

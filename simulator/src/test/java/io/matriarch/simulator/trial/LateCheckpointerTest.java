@@ -7,7 +7,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -74,10 +74,10 @@ class LateCheckpointerTest {
             private Epoch relied = Epoch.NONE;
 
             @Override
-            public void on(long atNanos, Happening happening) {
-                if (happening instanceof Happening.StandbysRecorded(var record, var _)) {
+            public void on(long atNanos, TraceEvent traceEvent) {
+                if (traceEvent instanceof TraceEvent.StandbysRecorded(var record, var _)) {
                     relied = record.inForce().contains(StandbySet.NONE) ? Epoch.NONE : record.epoch();
-                } else if (happening instanceof Happening.WriteAcknowledged write
+                } else if (traceEvent instanceof TraceEvent.WriteAcknowledged write
                         && !relied.equals(Epoch.NONE)
                         && world.etcd.holder().equals(Optional.of(write.by().value()))) {
                     if (world.node(write.by()).postgres().commitsWait()) {

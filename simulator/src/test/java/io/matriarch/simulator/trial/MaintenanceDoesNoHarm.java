@@ -1,7 +1,7 @@
 package io.matriarch.simulator.trial;
 
 import io.matriarch.protocol.internal.host.HostWork;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,8 +30,8 @@ final class MaintenanceDoesNoHarm {
 
     MaintenanceDoesNoHarm(SharedHosts fleet) {
         this.fleet = fleet;
-        fleet.clusters.forEach(world -> world.history.listen((_, happening) -> {
-            if (happening instanceof Happening.WriteAcknowledged) {
+        fleet.clusters.forEach(world -> world.history.listen((_, traceEvent) -> {
+            if (traceEvent instanceof TraceEvent.WriteAcknowledged) {
                 lastHeld.put(noCommits(world), fleet.time.instant());
             }
         }));
@@ -47,7 +47,7 @@ final class MaintenanceDoesNoHarm {
     }
 
     private void look() {
-        if (!disturbed && !lostAt.equals(Instant.MAX) && fleet.clusters.stream().allMatch(World::isWhole)) {
+        if (!disturbed && !lostAt.equals(Instant.MAX) && fleet.clusters.stream().allMatch(World::isHealthy)) {
             lostAt = Instant.MAX;
             lastHeld.clear();
         }

@@ -3,13 +3,13 @@ package io.matriarch.simulator.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.fault.Cue;
+import io.matriarch.simulator.fault.FaultTrigger;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Moment;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -40,7 +40,7 @@ class MomentsTest {
 
     private static PlannedFault upon(Moment moment, Fault fault) {
         return new PlannedFault(
-                Duration.ofSeconds(1), Duration.ZERO, fault, Optional.of(new Cue(moment, Duration.ofMillis(8))));
+                Duration.ofSeconds(1), Duration.ZERO, fault, Optional.of(new FaultTrigger(moment, Duration.ofMillis(8))));
     }
 
     private void run(PlannedFault second) {
@@ -56,10 +56,10 @@ class MomentsTest {
         }
     }
 
-    private void heard(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.KeyTaken _ -> keysTaken.add(atNanos);
-            case Happening.FaultBegan _ -> begun.add(atNanos);
+    private void heard(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.KeyTaken _ -> keysTaken.add(atNanos);
+            case TraceEvent.FaultBegan _ -> begun.add(atNanos);
             default -> {}
         }
     }

@@ -6,7 +6,7 @@ import io.matriarch.protocol.event.BootstrapStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.util.List;
@@ -39,10 +39,10 @@ class NameUsedAgainTest {
         assertThat(used).isBetween(1, 11);
     }
 
-    private void heard(long atNanos, Happening happening) {
-        if (happening instanceof Happening.EventPersisted(var _, var _, var _, BootstrapStarted started)) {
+    private void heard(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.EventPersisted(var _, var _, var _, BootstrapStarted started)) {
             first = started.epoch();
-        } else if (happening instanceof Happening.EpochRecorded recorded && first.equals(Epoch.NONE)) {
+        } else if (traceEvent instanceof TraceEvent.EpochRecorded recorded && first.equals(Epoch.NONE)) {
             before = recorded.epoch();
         }
     }

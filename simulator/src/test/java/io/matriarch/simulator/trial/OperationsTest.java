@@ -25,7 +25,7 @@ import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.sla.Outage;
@@ -58,20 +58,20 @@ class OperationsTest {
                     SETTINGS.draw(Profile.named("quorum-sites"), 41),
                     41,
                     History.Precision.MOMENTS,
-                    (_, happening) -> {
-                        if (happening
+                    (_, traceEvent) -> {
+                        if (traceEvent
                                 instanceof
-                                Happening.AtSite(var _, Happening.CommandGiven(ClusterCommand.Site command))) {
+                                TraceEvent.AtSite(var _, TraceEvent.CommandGiven(ClusterCommand.Site command))) {
                             given.add(command.getClass());
                         }
                     });
             for (var seed = 1; seed <= SEEDS_OF_THE_GATE && !given.containsAll(all); seed++) {
                 var plan = SETTINGS.draw(PROFILE, seed);
                 if (!planned.containsAll(plan.commands())) {
-                    trial.run(SETTINGS, plan, seed, History.Precision.MOMENTS, (_, happening) -> {
-                        if (happening instanceof Happening.CommandGiven sent) {
+                    trial.run(SETTINGS, plan, seed, History.Precision.MOMENTS, (_, traceEvent) -> {
+                        if (traceEvent instanceof TraceEvent.CommandGiven sent) {
                             given.add(sent.command().getClass());
-                        } else if (happening instanceof Happening.FaultBegan began
+                        } else if (traceEvent instanceof TraceEvent.FaultBegan began
                                 && began.fault().fault() instanceof Fault.Command(var name)) {
                             planned.add(name);
                         }
@@ -201,8 +201,8 @@ class OperationsTest {
                     stored.plan(),
                     stored.seed().orElse(1),
                     History.Precision.MOMENTS,
-                    (_, happening) -> {
-                        if (happening instanceof Happening.EventPersisted persisted) {
+                    (_, traceEvent) -> {
+                        if (traceEvent instanceof TraceEvent.EventPersisted persisted) {
                             events.add(persisted.event());
                         }
                     });

@@ -21,7 +21,7 @@ class OtherLeasesTest {
     @ValueSource(ints = {9, 90})
     void singleFaultsBreakNothingWithAnRtoOf(int seconds) {
         var settings = TrialSettings.defaults(Calibration.shipped())
-                .withBounds(Duration.ofSeconds(seconds), Bounds.USUAL.rpoBytes());
+                .withBounds(Duration.ofSeconds(seconds), Bounds.DEFAULT.rpoBytes());
         try (var trial = new Trial(AkkaRuntime.create())) {
             // ./dev test runs only the first seeds; --all and the release run all.
             for (var seed = 1; seed <= Integer.getInteger("leases.seeds", SEEDS); seed++) {

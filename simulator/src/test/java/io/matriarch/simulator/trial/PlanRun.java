@@ -3,7 +3,7 @@ package io.matriarch.simulator.trial;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.util.ArrayList;
@@ -17,9 +17,9 @@ record PlanRun(TrialResult result, List<ClusterEvent> journal) {
         var journal = new ArrayList<ClusterEvent>();
         try (var trial = new Trial(AkkaRuntime.create())) {
             var result = trial.run(
-                    settings, plan.plan(), plan.seed().orElseThrow(), History.Precision.MOMENTS, (_, happening) -> {
-                        var own = happening instanceof Happening.AtSite at ? at.happening() : happening;
-                        if (own instanceof Happening.EventPersisted persisted) {
+                    settings, plan.plan(), plan.seed().orElseThrow(), History.Precision.MOMENTS, (_, traceEvent) -> {
+                        var own = traceEvent instanceof TraceEvent.AtSite at ? at.happening() : traceEvent;
+                        if (own instanceof TraceEvent.EventPersisted persisted) {
                             journal.add(persisted.event());
                         }
                     });

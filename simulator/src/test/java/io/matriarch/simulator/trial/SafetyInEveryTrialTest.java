@@ -11,7 +11,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
@@ -53,20 +53,20 @@ class SafetyInEveryTrialTest {
     }
 
     /** A forged history in which two servers write without the leader key, and no disk has their commits. */
-    private static List<Happening> forbidden(InstanceId one, InstanceId other) {
+    private static List<TraceEvent> forbidden(InstanceId one, InstanceId other) {
         var first = new Timeline(1);
         return List.of(
-                new Happening.EpochRecorded(new Epoch(9), one.value(), 1),
-                new Happening.EpochRecorded(new Epoch(8), other.value(), 1),
-                new Happening.WorkBegun(one, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()), new Epoch(7)),
-                new Happening.BecameWritable(one, first, first, Lsn.ZERO),
-                new Happening.WriteAcknowledged(1, one, first, new Lsn(100), 0),
-                new Happening.BecameWritable(other, first, first, Lsn.ZERO),
-                new Happening.WriteAcknowledged(2, other, first, new Lsn(100), 0),
-                new Happening.WriteAcknowledged(3, one, first, new Lsn(200), 0),
-                new Happening.DataReplaced(one, "clone", false),
-                new Happening.EventPersisted(
+                new TraceEvent.EpochRecorded(new Epoch(9), one.value(), 1),
+                new TraceEvent.EpochRecorded(new Epoch(8), other.value(), 1),
+                new TraceEvent.WorkBegun(one, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()), new Epoch(7)),
+                new TraceEvent.BecameWritable(one, first, first, Lsn.ZERO),
+                new TraceEvent.WriteAcknowledged(1, one, first, new Lsn(100), 0),
+                new TraceEvent.BecameWritable(other, first, first, Lsn.ZERO),
+                new TraceEvent.WriteAcknowledged(2, other, first, new Lsn(100), 0),
+                new TraceEvent.WriteAcknowledged(3, one, first, new Lsn(200), 0),
+                new TraceEvent.DataReplaced(one, "clone", false),
+                new TraceEvent.EventPersisted(
                         "journal", 2, "writer", new InstanceJoined(other, first, "streams", Optional.empty(), Optional.empty(), Instant.EPOCH)),
-                new Happening.AgentEnded(one, "broken: an exception"));
+                new TraceEvent.AgentEnded(one, "broken: an exception"));
     }
 }

@@ -16,15 +16,15 @@ import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.fault.internal.SyncLayout;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Checkers;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class SharedHosts {
     final RandomGenerator random;
 
     private final AkkaRuntime runtime;
-    private final Map<World, Injection> injections = new LinkedHashMap<>();
+    private final Map<World, FaultInjector> injections = new LinkedHashMap<>();
     private final Map<World, Checkers> checkers = new LinkedHashMap<>();
     private Node etcdLeader;
     private @Nullable Runnable regainMajority;
@@ -71,7 +71,7 @@ final class SharedHosts {
     SharedHosts(AkkaRuntime runtime, boolean quorum, SyncLayout sync, long seed) {
         this.runtime = runtime;
         time = runtime.time();
-        random = new Chance(seed).of("hosts");
+        random = new RandomSource(seed).of("hosts");
         var usual = TrialSettings.defaults(Calibration.shipped()).withWorkload(Workload.REMOTE_ONLY);
         var settings = quorum ? usual.withBounds(usual.bounds().rto(), 0) : usual;
         List.of("pg-a", "pg-b").forEach(name -> add(name, settings, sync));
@@ -104,14 +104,14 @@ final class SharedHosts {
         history.listen(all);
         clusters.add(world);
         checkers.put(world, all);
-        injections.put(world, new Injection(world));
-        history.note(new Happening.BoundsDeclared(settings.bounds()));
+        injections.put(world, new FaultInjector(world));
+        history.note(new TraceEvent.BoundsDeclared(settings.bounds()));
         world.all().forEach(Node::runUnderSystemd);
         world.orchestrators.start();
         assertThat(operator(world).accepted(new ClusterCommand.Apply(world.spec)))
                 .isEmpty();
         assertThat(operator(world).settles()).isEmpty();
-        history.note(new Happening.Built());
+        history.note(new TraceEvent.Built());
         world.clients.start();
     }
 
@@ -142,8 +142,8 @@ final class SharedHosts {
         return clusterOf(id).node(id);
     }
 
-    Person operator(World world) {
-        return new Person(runtime, world);
+    SimulatedOperator operator(World world) {
+        return new SimulatedOperator(runtime, world);
     }
 
     boolean hasMajority() {
@@ -175,17 +175,17 @@ final class SharedHosts {
                 new Fault.HostCrashed(host.postgres().isWritable() ? Target.LEADER : Target.STANDBY),
                 PlannedFault.LATEST));
         if (voters.contains(host)) {
-            var member = Place.ofEtcd(voters.indexOf(host) + 1);
+            var member = NetworkHost.ofEtcd(voters.indexOf(host) + 1);
             clusters.forEach(world -> world.allPlaces().forEach(place -> {
                 world.network.cut(place, member);
                 world.network.cut(member, place);
-                ends.add(() -> world.network.mend(place, member));
-                ends.add(() -> world.network.mend(member, place));
+                ends.add(() -> world.network.restore(place, member));
+                ends.add(() -> world.network.restore(member, place));
             }));
             countVoters();
             ends.add(this::countVoters);
         }
-        return Holds.all(ends);
+        return OverlappingFaults.all(ends);
     }
 
     private void countVoters() {
@@ -211,7 +211,7 @@ final class SharedHosts {
     }
 
     Runnable inBoth(Fault fault, Duration lasts) {
-        return Holds.all(injections.values().stream()
+        return OverlappingFaults.all(injections.values().stream()
                 .map(injection -> injection.happen(new PlannedFault(Duration.ZERO, lasts, fault), List.of()))
                 .toList());
     }
@@ -219,10 +219,10 @@ final class SharedHosts {
     /** Hears of each phase once, when it begins. */
     void onPhase(BiConsumer<Node, HostWork.Phase> listener) {
         var phases = new TreeMap<InstanceId, HostWork.Phase>();
-        clusters.forEach(world -> world.history.listen((_, happening) -> {
-            if (happening
+        clusters.forEach(world -> world.history.listen((_, traceEvent) -> {
+            if (traceEvent
                             instanceof
-                            Happening.EventPersisted(var _, var _, var _, HostWorkChanged(var id, var work, var _))
+                            TraceEvent.EventPersisted(var _, var _, var _, HostWorkChanged(var id, var work, var _))
                     && phases.put(id, work.phase()) != work.phase()) {
                 listener.accept(world.node(id), work.phase());
             }
@@ -240,11 +240,11 @@ final class SharedHosts {
 
     /** Gives the checkers their last word, once every standby has checked its slots. */
     void end() {
-        clusters.forEach(world -> world.history.note(new Happening.Healed()));
+        clusters.forEach(world -> world.history.note(new TraceEvent.Healed()));
         pass(Duration.ofMinutes(1));
         checkers.forEach((world, all) -> {
-            world.history.note(new Happening.TrialEnded());
-            all.end(new WorldTruth(world, Optional.ofNullable(operator(world).looks()), false));
+            world.history.note(new TraceEvent.TrialEnded());
+            all.end(new WorldFinalState(world, Optional.ofNullable(operator(world).list()), false));
         });
     }
 }

@@ -7,7 +7,7 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Trials of a cluster that follows a server outside. */
 class StandbyClusterTest {
 
-    private final List<Happening> happenings = new ArrayList<>();
+    private final List<TraceEvent> happenings = new ArrayList<>();
 
     private TrialResult run(PlannedFault... faults) {
         try (var trial = new Trial(AkkaRuntime.create())) {
@@ -27,7 +27,7 @@ class StandbyClusterTest {
                     new FaultPlan(3, 0, true, false, List.of(faults)),
                     1,
                     History.Precision.MOMENTS,
-                    (_, happening) -> happenings.add(happening));
+                    (_, traceEvent) -> happenings.add(traceEvent));
         }
     }
 
@@ -35,10 +35,10 @@ class StandbyClusterTest {
     void itsLeaderStreamsFromOutsideAndTheOthersFromItsLeader() {
         assertThat(run().violations()).isEmpty();
         assertThat(happenings)
-                .noneMatch(Happening.BecameWritable.class::isInstance)
-                .noneMatch(Happening.WriteFailed.class::isInstance)
-                .filteredOn(Happening.StreamingBegan.class::isInstance)
-                .extracting(began -> ((Happening.StreamingBegan) began).upstream())
+                .noneMatch(TraceEvent.BecameWritable.class::isInstance)
+                .noneMatch(TraceEvent.WriteFailed.class::isInstance)
+                .filteredOn(TraceEvent.StreamingBegan.class::isInstance)
+                .extracting(began -> ((TraceEvent.StreamingBegan) began).upstream())
                 .containsExactly(
                         InstanceId.parse("pg-elsewhere-1"), InstanceId.parse("pg-sim-1"), InstanceId.parse("pg-sim-1"));
     }
@@ -48,10 +48,10 @@ class StandbyClusterTest {
         var result = run(PlannedFault.at(Duration.ofSeconds(3), new Fault.ClusterPromoted()));
         assertThat(result.violations()).isEmpty();
         assertThat(happenings)
-                .filteredOn(Happening.WriteAcknowledged.class::isInstance)
+                .filteredOn(TraceEvent.WriteAcknowledged.class::isInstance)
                 .hasSizeGreaterThan(500);
         assertThat(happenings)
-                .filteredOn(Happening.BecameWritable.class::isInstance)
+                .filteredOn(TraceEvent.BecameWritable.class::isInstance)
                 .hasSize(1);
     }
 
@@ -62,7 +62,7 @@ class StandbyClusterTest {
                         .violations())
                 .isEmpty();
         assertThat(happenings)
-                .filteredOn(Happening.WalDiscarded.class::isInstance)
+                .filteredOn(TraceEvent.WalDiscarded.class::isInstance)
                 .hasSize(3);
     }
 
@@ -72,7 +72,7 @@ class StandbyClusterTest {
         var away = new PlannedFault(Duration.ofSeconds(30), Duration.ofSeconds(15), new Fault.UpstreamCutOff());
         assertThat(run(gone, away).violations()).isEmpty();
         assertThat(happenings)
-                .filteredOn(happening -> happening instanceof Happening.StreamingBegan began
+                .filteredOn(traceEvent -> traceEvent instanceof TraceEvent.StreamingBegan began
                         && began.upstream().equals(InstanceId.parse("pg-elsewhere-1")))
                 .hasSize(3);
     }

@@ -25,7 +25,7 @@ class TrialSettingsTest {
 
     @Test
     void aPlanWhoseFaultsComeLateMakesItsTrialLonger() {
-        assertThat(withAFaultAt(300).room()).isEqualTo(Duration.ofSeconds(320));
+        assertThat(withAFaultAt(300).faultWindow()).isEqualTo(Duration.ofSeconds(320));
         assertThat(withAFaultAt(300).length()).isEqualTo(Duration.ofSeconds(395));
     }
 

@@ -7,7 +7,7 @@ import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.story.Story;
+import io.matriarch.simulator.story.TracePrinter;
 import org.junit.jupiter.api.Test;
 
 class TwoSitesTest {
@@ -17,7 +17,7 @@ class TwoSitesTest {
     void switchesThereAndBack() {
         var plan = ((PlanReading.Read) read(SWITCH.formatted(2))).plan().plan();
         var settings = TrialSettings.defaults(Calibration.shipped());
-        var story = new Story(Story.TO_THE_END);
+        var story = new TracePrinter(TracePrinter.TO_THE_END);
         try (var trial = new Trial(AkkaRuntime.create())) {
             var result = trial.run(settings, plan, 4, History.Precision.MOMENTS, story);
 

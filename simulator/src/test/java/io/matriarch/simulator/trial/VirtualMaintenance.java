@@ -3,7 +3,7 @@ package io.matriarch.simulator.trial;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.host.EtcdHosts;
 import io.matriarch.cluster.internal.host.FleetHost;
-import io.matriarch.cluster.internal.host.Waves;
+import io.matriarch.cluster.internal.host.MaintenanceWaves;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
@@ -48,7 +48,7 @@ final class VirtualMaintenance {
     private boolean advance() {
         var states = new ArrayList<ClusterState>();
         for (var world : fleet.clusters) {
-            var view = fleet.operator(world).looks();
+            var view = fleet.operator(world).list();
             if (view == null) {
                 return true;
             }
@@ -56,12 +56,12 @@ final class VirtualMaintenance {
         }
         var hosts = FleetHost.of(states);
         var etcd = fleet.etcd();
-        var waves = new Waves(hosts, List.of(etcd));
+        var waves = new MaintenanceWaves(hosts, List.of(etcd));
         for (var step : waves.next(fleet.time.instant())) {
             var due = switch (step) {
-                case Waves.Step.Ask(var _, var request) -> Optional.of(request);
-                case Waves.Step.Run(var host) -> Optional.of(host.advance()).filter(_ -> hasRun(host));
-                case Waves.Step.Proceed(var host) -> proceed(host, etcd, waves.away());
+                case MaintenanceWaves.Step.Ask(var _, var request) -> Optional.of(request);
+                case MaintenanceWaves.Step.Run(var host) -> Optional.of(host.advance()).filter(_ -> hasRun(host));
+                case MaintenanceWaves.Step.Proceed(var host) -> proceed(host, etcd, waves.away());
             };
             due.ifPresent(request -> ask(step.host().id(), request, false));
         }
@@ -71,7 +71,7 @@ final class VirtualMaintenance {
     private Optional<HostRequest> proceed(FleetHost host, EtcdHosts etcd, List<String> away) {
         return switch (ask(host.id(), host.advance(), true)) {
             case null -> Optional.empty();
-            case CommandAnswer.Refused(var refusal) -> Waves.heldUp(host, refusal.sentence());
+            case CommandAnswer.Refused(var refusal) -> MaintenanceWaves.heldUp(host, refusal.sentence());
             case CommandAnswer.Accepted _ -> {
                 etcd.successorOf(host.address(), away).ifPresent(fleet::moveLeadership);
                 yield Optional.of(host.advance());

@@ -2,13 +2,13 @@ package io.matriarch.simulator.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.InstanceHealthChanged;
 import io.matriarch.protocol.event.SwitchoverPrepared;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -34,9 +34,9 @@ class WithoutEtcdTest {
         assertThat(failovers).isEmpty();
         assertThat(ailments)
                 .containsExactlyInAnyOrder(
-                        Ailment.WITHOUT_ETCD.words(),
-                        Ailment.OUT_OF_REACH_OF_ETCD.words(),
-                        Ailment.OUT_OF_REACH_OF_ETCD.words());
+                        HealthCondition.WITHOUT_ETCD.words(),
+                        HealthCondition.OUT_OF_REACH_OF_ETCD.words(),
+                        HealthCondition.OUT_OF_REACH_OF_ETCD.words());
     }
 
     @Test
@@ -83,13 +83,13 @@ class WithoutEtcdTest {
         }
     }
 
-    private void heard(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.EventPersisted(var _, var _, var _, FailoverStarted _) -> failovers.add(atNanos);
-            case Happening.EventPersisted(var _, var _, var _, SwitchoverPrepared _) -> demoted = true;
-            case Happening.EventPersisted(var _, var _, var _, InstanceHealthChanged health) ->
+    private void heard(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.EventPersisted(var _, var _, var _, FailoverStarted _) -> failovers.add(atNanos);
+            case TraceEvent.EventPersisted(var _, var _, var _, SwitchoverPrepared _) -> demoted = true;
+            case TraceEvent.EventPersisted(var _, var _, var _, InstanceHealthChanged health) ->
                 health.ailment().ifPresent(ailments::add);
-            case Happening.FaultEnded ended
+            case TraceEvent.FaultEnded ended
             when ended.fault().fault().word().startsWith("etcd") -> etcdBackNanos = atNanos;
             default -> {}
         }

@@ -13,13 +13,13 @@ import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.fault.Cue;
+import io.matriarch.simulator.fault.FaultTrigger;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Moment;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.time.VirtualTime;
@@ -42,7 +42,7 @@ final class WithoutOrchestratorTest {
 
     private final List<ClusterEvent> byAgents = new ArrayList<>();
     private final List<ClusterEvent> journal = new ArrayList<>();
-    private final List<Happening.CommandAnswered> answers = new ArrayList<>();
+    private final List<TraceEvent.CommandAnswered> answers = new ArrayList<>();
     private int entries;
 
     @AfterAll
@@ -97,7 +97,7 @@ final class WithoutOrchestratorTest {
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(20),
                 new Fault.OrchestratorsWithoutJournal(),
-                Optional.of(new Cue(Moment.WRITES_ENDED, Duration.ZERO)));
+                Optional.of(new FaultTrigger(Moment.WRITES_ENDED, Duration.ZERO)));
 
         run(0, 3, 0, journalLost, PlannedFault.at(Duration.ofSeconds(4), new Fault.Switchover()));
 
@@ -199,14 +199,14 @@ final class WithoutOrchestratorTest {
         return result;
     }
 
-    private void hear(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.AgentDecided(var _, var entry) -> {
+    private void hear(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.AgentDecided(var _, var entry) -> {
                 entries++;
                 byAgents.addAll(entry.events());
             }
-            case Happening.EventPersisted persisted -> journal.add(persisted.event());
-            case Happening.CommandAnswered answered -> answers.add(answered);
+            case TraceEvent.EventPersisted persisted -> journal.add(persisted.event());
+            case TraceEvent.CommandAnswered answered -> answers.add(answered);
             default -> {}
         }
     }

@@ -10,7 +10,7 @@ import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.Workload;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -25,9 +25,9 @@ class WorkloadTrialTest {
     private static final TrialSettings DEFAULTS = TrialSettings.defaults(Calibration.shipped());
     private static final long SECOND = 1_000_000_000L;
 
-    private final NavigableMap<Long, Happening.WriteAcknowledged> acknowledged = new TreeMap<>();
-    private final NavigableMap<Long, Happening.Heard> heard = new TreeMap<>();
-    private final NavigableMap<Long, Happening.EventPersisted> persisted = new TreeMap<>();
+    private final NavigableMap<Long, TraceEvent.WriteAcknowledged> acknowledged = new TreeMap<>();
+    private final NavigableMap<Long, TraceEvent.Heard> heard = new TreeMap<>();
+    private final NavigableMap<Long, TraceEvent.EventPersisted> persisted = new TreeMap<>();
     private long faultNanos;
 
     @Test
@@ -47,7 +47,7 @@ class WorkloadTrialTest {
                         .subMap(faultNanos + SECOND, faultNanos + 4 * SECOND)
                         .values())
                 .hasSizeGreaterThan(10)
-                .allMatch(Happening.WriteAcknowledged::local);
+                .allMatch(TraceEvent.WriteAcknowledged::local);
         assertThat(result.losses())
                 .singleElement()
                 .satisfies(loss -> assertThat(loss.writes()).isGreaterThan(10));
@@ -96,12 +96,12 @@ class WorkloadTrialTest {
         }
     }
 
-    private void hear(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.WriteAcknowledged write -> acknowledged.put(atNanos, write);
-            case Happening.Heard report -> heard.put(atNanos, report);
-            case Happening.EventPersisted event -> persisted.put(atNanos, event);
-            case Happening.FaultBegan _ -> faultNanos = faultNanos == 0 ? atNanos : faultNanos;
+    private void hear(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged write -> acknowledged.put(atNanos, write);
+            case TraceEvent.Heard report -> heard.put(atNanos, report);
+            case TraceEvent.EventPersisted event -> persisted.put(atNanos, event);
+            case TraceEvent.FaultBegan _ -> faultNanos = faultNanos == 0 ? atNanos : faultNanos;
             default -> {}
         }
     }

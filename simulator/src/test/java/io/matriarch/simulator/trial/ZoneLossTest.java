@@ -10,7 +10,7 @@ import io.matriarch.simulator.fault.PlanError;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.Profile;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -50,15 +50,15 @@ final class ZoneLossTest {
         private boolean zoneIsBack;
 
         @Override
-        public void on(long atNanos, Happening happening) {
-            zoneIsBack |= happening instanceof Happening.FaultEnded ended
+        public void on(long atNanos, TraceEvent traceEvent) {
+            zoneIsBack |= traceEvent instanceof TraceEvent.FaultEnded ended
                     && ended.fault().fault() instanceof Fault.PowerLost;
             if (zoneIsBack) {
                 return;
             }
-            if (happening instanceof Happening.WriteAcknowledged write) {
+            if (traceEvent instanceof TraceEvent.WriteAcknowledged write) {
                 acknowledged.add(write.end());
-            } else if (happening instanceof Happening.Heard(var _, var report)
+            } else if (traceEvent instanceof TraceEvent.Heard(var _, var report)
                     && report.instance().seq() == 2) {
                 promoted |= report.postgres().mayBeWritable();
                 received = promoted ? received : report.postgres().position().orElse(received);

@@ -3,7 +3,7 @@ package io.matriarch.simulator.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Delay;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 
 class NetworkTest {
 
-    private static final Place HERE = new Place("here");
-    private static final Place THERE = new Place("there");
+    private static final NetworkHost HERE = new NetworkHost("here");
+    private static final NetworkHost THERE = new NetworkHost("there");
 
     private final VirtualTime time = new VirtualTime();
-    private final Network network = new Network(time, new Chance(1).of("network"), Delay.ofMillis(1, 10));
+    private final Network network = new Network(time, new RandomSource(1).of("network"), Delay.ofMillis(1, 10));
     private final List<Integer> arrived = new ArrayList<>();
 
     @Test
@@ -66,9 +66,9 @@ class NetworkTest {
     void cutsAreMendedOneByOneOrHealedAltogether() {
         network.cut(HERE, THERE);
         network.cut(HERE, THERE);
-        network.mend(HERE, THERE);
+        network.restore(HERE, THERE);
         assertThat(network.passes(HERE, THERE)).isFalse();
-        network.mend(HERE, THERE);
+        network.restore(HERE, THERE);
         assertThat(network.passes(HERE, THERE)).isTrue();
 
         network.cut(HERE, THERE);

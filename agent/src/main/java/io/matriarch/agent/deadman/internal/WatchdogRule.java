@@ -1,6 +1,6 @@
 package io.matriarch.agent.deadman.internal;
 
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 
 /** What the watchdog process does to the server (ADR 61). {@code watchdog.c} follows the same rule. */
 public enum WatchdogRule {
@@ -12,8 +12,8 @@ public enum WatchdogRule {
     public static final long AGENT_GOES_FIRST_NANOS = 50_000_000;
 
     /** @param continued whether the server was frozen, and another program has sent it SIGCONT */
-    public static WatchdogRule at(long nowNanos, Vigil vigil, boolean continued) {
-        if (!(vigil instanceof Vigil.Guard guard) || !vigil.isOver(nowNanos)) {
+    public static WatchdogRule at(long nowNanos, WatchdogDeadline watchdogDeadline, boolean continued) {
+        if (!(watchdogDeadline instanceof WatchdogDeadline.Armed guard) || !watchdogDeadline.hasPassed(nowNanos)) {
             return LET_RUN;
         }
         return continued || isTimeToKill(guard, nowNanos) ? KILL : FREEZE;
@@ -24,7 +24,7 @@ public enum WatchdogRule {
         return nowNanos - frozenUntilNanos < 0;
     }
 
-    private static boolean isTimeToKill(Vigil.Guard guard, long nowNanos) {
+    private static boolean isTimeToKill(WatchdogDeadline.Armed guard, long nowNanos) {
         return nowNanos - guard.untilNanos() - guard.freezeNanos() >= AGENT_GOES_FIRST_NANOS;
     }
 }

@@ -69,7 +69,7 @@ public final class AccessWatch {
 
     /** In a session of the superuser, by one thread at a time. After a failure the last reading stays in force. */
     public void read(Connection connection, AgentConfig config) {
-        if (config.settings().around().pooler().isEmpty()) {
+        if (config.settings().sidecars().pooler().isEmpty()) {
             wantsReadingSoon = false;
             List.of(READING, RULES).forEach(name -> conditions.accept(name, Optional.empty()));
             var before = current();
@@ -99,7 +99,7 @@ public final class AccessWatch {
             if (isNew) {
                 use(next);
                 changed.run();
-                files.configure(file(), ProtocolJson.write(next.catalog()));
+                files.updateWithoutSync(file(), ProtocolJson.write(next.catalog()));
             }
             conditions.accept(READING, Optional.empty());
             conditions.accept(RULES, problem(config, next));
@@ -138,7 +138,7 @@ public final class AccessWatch {
     }
 
     private Optional<String> inherited() throws IOException {
-        return InheritedConfiguration.of(home).map(InheritedConfiguration::hostBased);
+        return InheritedConfiguration.of(home).map(InheritedConfiguration::hbaText);
     }
 
     /** A file that a crash has damaged is replaced by the next reading. */

@@ -52,7 +52,7 @@ final class InstanceRules {
 
     static List<String> pooledDatabases(ClusterSettings settings) {
         var names = new TreeSet<>(List.of("postgres"));
-        settings.around().pooler().stream()
+        settings.sidecars().pooler().stream()
                 .flatMap(spec -> spec.databases().stream())
                 .forEach(database -> names.add(database.name().value()));
         return List.copyOf(names);

@@ -22,7 +22,7 @@ public final class LostAccess {
     /** Their names for a message, each with what it loses if that is not everything. */
     public static SortedSet<String> of(RuleFiles files, ClusterSettings settings, RoleCatalog catalog) {
         var lost = new TreeSet<String>();
-        if (settings.around().pooler().isEmpty()) {
+        if (settings.sidecars().pooler().isEmpty()) {
             return lost;
         }
         var rules = new InstanceRules(files, settings);
@@ -56,7 +56,7 @@ public final class LostAccess {
     /** Without a reading of the catalog, undeclared roles are known only by the rules that name them. */
     static List<PooledRole> roles(InstanceRules rules, RoleCatalog catalog) {
         var roles = new ArrayList<>(catalog.rolesOf(rules.settings));
-        if (catalog.equals(RoleCatalog.UNKNOWN) && !rules.settings.askers().isEmpty()) {
+        if (catalog.equals(RoleCatalog.UNKNOWN) && !rules.settings.poolerAuthUsers().isEmpty()) {
             var declared = RoleCatalog.specs(rules.settings).keySet();
             Stream.concat(rules.namedRoles(), Stream.of(PooledRole.OTHER))
                     .filter(role -> !declared.contains(role.name()))

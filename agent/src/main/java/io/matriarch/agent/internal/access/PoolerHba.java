@@ -43,7 +43,7 @@ public final class PoolerHba {
     public static String of(RuleFiles files, ClusterSettings settings, RoleCatalog catalog, String console) {
         var rules = new InstanceRules(files, settings);
         var roles = new ArrayList<>(catalog.rolesOf(settings));
-        if (!settings.askers().isEmpty()) {
+        if (!settings.poolerAuthUsers().isEmpty()) {
             var known = roles.stream().map(PooledRole::name).collect(Collectors.toCollection(TreeSet::new));
             rules.namedRoles()
                     .map(role -> role.name().isEmpty() ? role.groups().getFirst() : role.name())

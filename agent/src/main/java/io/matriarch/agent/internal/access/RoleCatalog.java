@@ -1,6 +1,6 @@
 package io.matriarch.agent.internal.access;
 
-import io.matriarch.agent.postgres.internal.catalog.RoleConvergence;
+import io.matriarch.agent.postgres.internal.catalog.RolePlanner;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.RoleSpec;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The roles that can use PgBouncer, as the local server has them. An {@code apply} reaches PgBouncer before it reaches the catalog, and must
  * not lock out a role that it has just declared. So the catalog contradicts a declaration only once it was read twice under it.
  *
- * @param mark {@link ClusterSettings#contentsMark} at the reading
+ * @param mark {@link ClusterSettings#databaseObjectsDigest} at the reading
  * @param settled whether the reading before had the same mark
  * @param otherPassword the declared roles that do not have their declared password, or do not exist
  */
@@ -45,11 +45,11 @@ public record RoleCatalog(String mark, boolean settled, List<PooledRole> roles, 
     /** The roles whose passwords are in PgBouncer's own file. */
     static SortedSet<String> declaredUsers(ClusterSettings settings) {
         var names = new TreeSet<String>();
-        settings.around().pooler().stream()
+        settings.sidecars().pooler().stream()
                 .flatMap(pooler -> pooler.users().stream())
                 .map(PooledUser::name)
                 .forEach(name -> names.add(name.value()));
-        settings.askers().values().forEach(name -> names.add(name.value()));
+        settings.poolerAuthUsers().values().forEach(name -> names.add(name.value()));
         return names;
     }
 
@@ -58,7 +58,7 @@ public record RoleCatalog(String mark, boolean settled, List<PooledRole> roles, 
         var found = new TreeMap<String, PooledRole>();
         roles.forEach(role -> found.put(role.name(), role));
         var specs = specs(settings);
-        var isCurrent = settled && mark.equals(settings.contentsMark());
+        var isCurrent = settled && mark.equals(settings.databaseObjectsDigest());
         var changed = new TreeSet<>(isCurrent ? otherPassword : List.<String>of());
         var all = new ArrayList<PooledRole>();
         for (var name : declaredUsers(settings)) {
@@ -69,7 +69,7 @@ public record RoleCatalog(String mark, boolean settled, List<PooledRole> roles, 
             all.add(new PooledRole(name, groups, locked, isCurrent ? live.closed() : List.of()));
             found.remove(name);
         }
-        if (!settings.askers().isEmpty()) {
+        if (!settings.poolerAuthUsers().isEmpty()) {
             all.addAll(found.values());
         }
         return all;
@@ -93,7 +93,7 @@ public record RoleCatalog(String mark, boolean settled, List<PooledRole> roles, 
             var name = next.remove();
             Stream.concat(
                             Stream.ofNullable(specs.get(name)).flatMap(spec -> spec.memberOf().stream()),
-                            RoleConvergence.BUILT_IN.entrySet().stream()
+                            RolePlanner.BUILT_IN.entrySet().stream()
                                     .filter(builtIn -> builtIn.getKey().value().equals(name))
                                     .flatMap(builtIn -> builtIn.getValue().stream()))
                     .filter(group -> groups.add(group.value()))

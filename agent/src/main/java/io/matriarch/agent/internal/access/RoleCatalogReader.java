@@ -93,7 +93,7 @@ final class RoleCatalogReader {
                     locked,
                     role.closed.stream().sorted().toList()));
         });
-        var mark = settings.contentsMark();
+        var mark = settings.databaseObjectsDigest();
         return new RoleCatalog(mark, mark.equals(before.mark()), roles, otherPassword(config, found, before));
     }
 
@@ -105,7 +105,7 @@ final class RoleCatalogReader {
             limit.execute("SET statement_timeout = '3s'");
             var users = RoleCatalog.declaredUsers(settings);
             statement.setArray(1, connection.createArrayOf("text", users.toArray()));
-            statement.setBoolean(2, !settings.askers().isEmpty());
+            statement.setBoolean(2, !settings.poolerAuthUsers().isEmpty());
             statement.setArray(
                     3,
                     connection.createArrayOf(

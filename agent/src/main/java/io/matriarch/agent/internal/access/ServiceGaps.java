@@ -69,7 +69,7 @@ public final class ServiceGaps {
     /** @param services those that can lead to an instance with these rules */
     public void add(RuleFiles files, ClusterSettings settings, List<ServiceSpec> services) {
         var rules = new InstanceRules(files, settings);
-        var poolerPort = settings.around().pooler().map(PoolerSpec::port).orElse(-1);
+        var poolerPort = settings.sidecars().pooler().map(PoolerSpec::port).orElse(-1);
         var toPooler = to(services, poolerPort);
         var toServer = to(services, settings.port());
         direct.add(settings.port());
@@ -86,7 +86,7 @@ public final class ServiceGaps {
         for (var role : roles(rules)) {
             var spec = specs.get(role.name());
             var isPooled = users.contains(role.name())
-                    || (spec == null && !settings.askers().isEmpty());
+                    || (spec == null && !settings.poolerAuthUsers().isEmpty());
             var isLeftOut = !isPooled && spec != null && spec.passwordRevision() > 0;
             for (var login : rules.loginsOf(role)) {
                 if (!login.database().equals(InstanceRules.CONSOLE)) {
@@ -98,7 +98,7 @@ public final class ServiceGaps {
                             .add(role.label());
                 }
             }
-            if (settings.askers().values().stream()
+            if (settings.poolerAuthUsers().values().stream()
                     .anyMatch(asker -> asker.value().equals(role.name()))) {
                 findRefusedLookups(rules, role, toPooler);
             }
@@ -165,7 +165,7 @@ public final class ServiceGaps {
     }
 
     private static boolean hopUsesTls(ClusterSettings settings) {
-        var encryption = settings.around().pooler().flatMap(PoolerSpec::encryption);
+        var encryption = settings.sidecars().pooler().flatMap(PoolerSpec::encryption);
         return encryption.filter(Encryption.REQUIRED::equals).isPresent()
                 || (settings.usesTls()
                         && encryption.filter(Encryption.DISABLED::equals).isEmpty());
@@ -186,7 +186,7 @@ public final class ServiceGaps {
                 .map(spec -> PooledRole.named(spec.name().value()))
                 .map(role ->
                         new PooledRole(role.name(), RoleCatalog.withDeclaredGroups(role, specs), false, List.of()));
-        var replicator = rules.settings.inside().replicationRole().value();
+        var replicator = rules.settings.databaseSettings().replicationRole().value();
         // Default rules name these, also where the administrator does not exist.
         var named = rules.namedRoles()
                 .filter(role -> !specs.containsKey(role.name()))

@@ -19,7 +19,7 @@ public final class FenceWatch implements AutoCloseable {
     private static final Duration WATCHDOG_STARTS = Duration.ofSeconds(1);
 
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(200);
-    private static final Duration LONGEST_NAP = Duration.ofSeconds(1);
+    private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
 
     private final PostgresServer server;
     private final Ticker ticker;
@@ -57,7 +57,7 @@ public final class FenceWatch implements AutoCloseable {
             var left = leftNanos();
             if (left > 0) {
                 ranBefore = false;
-                LockSupport.parkNanos(Math.min(left, LONGEST_NAP.toNanos()));
+                LockSupport.parkNanos(Math.min(left, MAX_SLEEP.toNanos()));
                 continue;
             }
             var runs = runs() && leftNanos() <= 0;
@@ -75,7 +75,7 @@ public final class FenceWatch implements AutoCloseable {
     private long leftNanos() {
         return deadlineNanos
                 .map(deadline -> deadline + WATCHDOG_GOES_FIRST.toNanos() - ticker.nanos())
-                .orElse(LONGEST_NAP.toNanos());
+                .orElse(MAX_SLEEP.toNanos());
     }
 
     private boolean runs() {

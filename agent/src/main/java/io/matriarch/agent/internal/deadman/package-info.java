@@ -1,4 +1,4 @@
-/** Starts the watchdog process and gives it the write deadline. Open {@link DeadmanLink} first. */
+/** Starts the watchdog process and gives it the write deadline. Open {@link WatchdogLink} first. */
 @NullMarked
 package io.matriarch.agent.internal.deadman;
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class Failures implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
-    /** Those of {@code FenceWatch}, {@code DeadmanLink} and {@code SiteProbe}. */
+    /** Those of {@code FenceWatch}, {@code WatchdogLink} and {@code SiteProbe}. */
     private static final List<String> ESSENTIAL_THREADS = List.of("fence", "deadman", "site probe");
 
     private final Thread.@Nullable UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();

@@ -25,7 +25,7 @@ public final class Inbox {
 
     /** Adds a result or a status, and returns at once. */
     public void add(Input input) {
-        if (input instanceof Input.Tick || input instanceof Input.Surrounded || input instanceof Input.IntegritySeen) {
+        if (input instanceof Input.Tick || input instanceof Input.ConditionsChanged || input instanceof Input.IntegrityChanged) {
             queue.removeIf(input.getClass()::isInstance);
         }
         queue.add(input);

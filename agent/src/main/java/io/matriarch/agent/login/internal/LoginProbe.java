@@ -49,7 +49,7 @@ public final class LoginProbe {
 
     private Optional<Deadline> killAt = Optional.empty();
     /** The server that was killed since the last login. If the next one accepts none either, a restart is no remedy. */
-    private Optional<Long> givenUp = Optional.empty();
+    private Optional<Long> killed = Optional.empty();
 
     public LoginProbe(Home home, Ticker ticker, AccessWatch access, BiConsumer<String, Optional<String>> conditions) {
         this.access = access;
@@ -120,7 +120,7 @@ public final class LoginProbe {
             killAt = Optional.empty();
         }
         if (failure.isEmpty()) {
-            givenUp = Optional.empty();
+            killed = Optional.empty();
             conditions.accept(LOGINS, Optional.empty());
             if (probed.hasDeclaredRoles()) {
                 conditions.accept(USERS, users.check(config).filter(_ -> server.isPresent()));
@@ -135,10 +135,10 @@ public final class LoginProbe {
         killAt = Optional.of(killAt.orElse(limit)).filter(_ -> own);
         if (!overdue
                 || (!probed.answers()
-                        && givenUp.filter(since -> since != probed.sinceNanos()).isPresent())) {
+                        && killed.filter(since -> since != probed.sinceNanos()).isPresent())) {
             return Optional.empty();
         }
-        givenUp = Optional.of(probed.sinceNanos());
+        killed = Optional.of(probed.sinceNanos());
         return Optional.of(cause);
     }
 }

@@ -69,7 +69,7 @@ final class PooledUsers {
         if (passwords.isEmpty()) {
             return;
         }
-        var databases = config.settings().around().pooler().orElseThrow().databases().stream()
+        var databases = config.settings().sidecars().pooler().orElseThrow().databases().stream()
                 .filter(database -> config.settings().databases().stream()
                         .noneMatch(spec -> spec.name().equals(database.name()) && isClosed(spec)))
                 .map(database -> database.name().value())
@@ -103,11 +103,11 @@ final class PooledUsers {
     }
 
     private static boolean isClosed(DatabaseSpec spec) {
-        return !spec.more().open().orElse(true) || spec.connectionLimit() == 0;
+        return !spec.detailsOrNone().open().orElse(true) || spec.connectionLimit() == 0;
     }
 
     private static Map<String, Secret> passwords(AgentConfig config) {
-        var pooled = config.settings().around().pooler().stream()
+        var pooled = config.settings().sidecars().pooler().stream()
                 .flatMap(pooler -> pooler.users().stream())
                 .map(PoolerSpec.PooledUser::name)
                 .toList();
@@ -120,7 +120,7 @@ final class PooledUsers {
         }
         // The role of auth_query need not be declared.
         config.rolePasswords().forEach((name, password) -> {
-            if (config.settings().askers().containsValue(name)) {
+            if (config.settings().poolerAuthUsers().containsValue(name)) {
                 passwords.put(name.value(), password);
             }
         });

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal;
 
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.internal.IntegrityReport;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public interface IntegrityWork {
     void order(JobOrders orders);
 
     /** Blocks for less than a minute, except that the check of a restore lasts as long as the repository takes. */
-    Catalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query);
+    BackupCatalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query);
 
     /** The agent ends. Branches keep running for the next one. */
     void stop();

@@ -7,7 +7,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.WalDamage;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public interface WalStorage {
     Outcome quarantine(DiscardedWal wal);
 
     /** Sets {@code matriarch.given_up} on the running server. */
-    Outcome publish(Timeline timeline, GivenUp givenUp);
+    Outcome publish(Timeline timeline, DiscardableWal givenUp);
 
     /** The same with what {@code source} has published; fails unless that is for {@code timeline}. */
     Outcome relay(Timeline timeline, Upstream source);

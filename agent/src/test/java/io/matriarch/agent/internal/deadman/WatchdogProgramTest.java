@@ -3,8 +3,8 @@ package io.matriarch.agent.internal.deadman;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.AgentProcesses;
-import io.matriarch.agent.deadman.Vigil;
-import io.matriarch.agent.deadman.Wire;
+import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.deadman.WatchdogConnection;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.runtime.Pause;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The native watchdog process and the one in a JVM behave alike. Shells stand in for PostgreSQL, which {@link io.matriarch.agent.DeadmanIT} has. */
+/** The native watchdog process and the one in a JVM behave alike. Shells stand in for PostgreSQL, which {@link io.matriarch.agent.WatchdogIT} has. */
 @Timeout(120)
 class WatchdogProgramTest {
 
@@ -42,19 +42,19 @@ class WatchdogProgramTest {
 
     private final Path agent;
     private final Path data;
-    private final DeadmanProcess watchdog;
+    private final WatchdogProcess watchdog;
     private final List<Process> started = new ArrayList<>();
 
     WatchdogProgramTest(@TempDir Path home) throws IOException {
         agent = Files.createDirectory(home.resolve("agent"));
         data = Files.createDirectory(home.resolve("volume")).toRealPath();
         watchdog =
-                new DeadmanProcess(agent.resolve("deadman.sock"), Files.createSymbolicLink(home.resolve("data"), data), agent);
+                new WatchdogProcess(agent.resolve("deadman.sock"), Files.createSymbolicLink(home.resolve("data"), data), agent);
     }
 
     @AfterEach
     void end() {
-        watchdog.endAll(new Waiting(Ticker.system(), Pause.real()));
+        watchdog.killAll(new Waiting(Ticker.system(), Pause.real()));
         Processes.in(data).forEach(left -> ProcessHandle.of(left.pid()).ifPresent(ProcessHandle::destroyForcibly));
         started.forEach(Process::destroyForcibly);
     }
@@ -69,7 +69,7 @@ class WatchdogProgramTest {
         long deadline;
         try (var wire = connect()) {
             deadline = System.nanoTime() + Duration.ofMillis(300).toNanos();
-            order(wire, 1, new Vigil.Guard(deadline));
+            order(wire, 1, new WatchdogDeadline.Armed(deadline));
         }
 
         Eventually.within(LIMIT, () -> !server.isAlive());
@@ -86,7 +86,7 @@ class WatchdogProgramTest {
         AgentProcesses.Agent.signal(stopped.pid(), "STOP");
         start(program);
         try (var wire = connect()) {
-            order(wire, 1, new Vigil.Guard(System.nanoTime()));
+            order(wire, 1, new WatchdogDeadline.Armed(System.nanoTime()));
             Eventually.within(LIMIT, () -> !stopped.isAlive());
 
             var late = shell(data, "exec sleep 300");
@@ -98,14 +98,14 @@ class WatchdogProgramTest {
     @EnumSource
     void takesNoOrderFromAnAgentThatWasReplaced(Program program) throws IOException {
         start(program);
-        var guard = new Vigil.Guard(System.nanoTime() + Duration.ofHours(1).toNanos());
+        var guard = new WatchdogDeadline.Armed(System.nanoTime() + Duration.ofHours(1).toNanos());
         try (var old = connect();
                 var next = connect()) {
             order(next, 1, guard);
-            old.say(new Wire.Order(7, new Vigil.Rest(), Optional.empty()));
+            old.send(new WatchdogConnection.Order(7, new WatchdogDeadline.Disarmed(), Optional.empty()));
 
             assertThat(old.order()).isEmpty();
-            assertThat(vigil()).isEqualTo(guard);
+            assertThat(watchdogDeadline()).isEqualTo(guard);
         }
     }
 
@@ -113,7 +113,7 @@ class WatchdogProgramTest {
     @EnumSource
     void keepsItsDeadlineWhenItIsSentNonsense(Program program) throws IOException {
         start(program);
-        var guard = new Vigil.Guard(System.nanoTime() + Duration.ofHours(1).toNanos());
+        var guard = new WatchdogDeadline.Armed(System.nanoTime() + Duration.ofHours(1).toNanos());
         try (var wire = connect()) {
             order(wire, 1, guard);
         }
@@ -127,12 +127,12 @@ class WatchdogProgramTest {
                 "2 guard 99999999999999999999",
                 "9".repeat(150))) {
             try (var channel = open();
-                    var wire = new Wire(channel)) {
+                    var wire = new WatchdogConnection(channel)) {
                 assertThat(wire.greeting()).isPresent();
                 channel.write(ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII)));
                 assertThat(isAcknowledged(wire)).as(line).isFalse();
             }
-            assertThat(vigil()).isEqualTo(guard);
+            assertThat(watchdogDeadline()).isEqualTo(guard);
         }
     }
 
@@ -144,18 +144,18 @@ class WatchdogProgramTest {
         start(program);
         long deadline;
         try (var wire = connect()) {
-            order(wire, 1, new Vigil.Guard(System.nanoTime(), HOUR));
+            order(wire, 1, new WatchdogDeadline.Armed(System.nanoTime(), HOUR));
             Eventually.within(LIMIT, () -> stopped() == 3);
-            order(wire, 2, new Vigil.Guard(System.nanoTime(), HOUR));
-            order(wire, 3, new Vigil.Guard(System.nanoTime(), HOUR));
+            order(wire, 2, new WatchdogDeadline.Armed(System.nanoTime(), HOUR));
+            order(wire, 3, new WatchdogDeadline.Armed(System.nanoTime(), HOUR));
             assertThat(stopped()).isEqualTo(3);
 
-            order(wire, 4, new Vigil.Guard(System.nanoTime() + HOUR, HOUR));
+            order(wire, 4, new WatchdogDeadline.Armed(System.nanoTime() + HOUR, HOUR));
             Eventually.within(LIMIT, () -> stopped() == 0);
             assertThat(Processes.in(data)).hasSize(3);
 
             deadline = System.nanoTime();
-            order(wire, 5, new Vigil.Guard(deadline, Duration.ofSeconds(1).toNanos()));
+            order(wire, 5, new WatchdogDeadline.Armed(deadline, Duration.ofSeconds(1).toNanos()));
         }
         Eventually.within(LIMIT, () -> !server.isAlive());
         assertThat(Duration.ofNanos(System.nanoTime() - deadline)).isGreaterThan(Duration.ofSeconds(1));
@@ -170,7 +170,7 @@ class WatchdogProgramTest {
                 () -> Processes.alive(server.pid()).orElseThrow().command().equals("postgres"));
         start(program);
         try (var wire = connect()) {
-            order(wire, 1, new Vigil.Guard(System.nanoTime(), HOUR));
+            order(wire, 1, new WatchdogDeadline.Armed(System.nanoTime(), HOUR));
             Eventually.within(LIMIT, () -> stopped() == 1);
             // Until two scans have found it stopped, the watchdog would only stop it again.
             var scanned = System.nanoTime() + Duration.ofSeconds(2).toNanos();
@@ -190,8 +190,8 @@ class WatchdogProgramTest {
         Eventually.within(LIMIT, () -> stopped() == 1);
         start(program);
         try (var wire = connect()) {
-            order(wire, 1, new Vigil.Guard(System.nanoTime() + HOUR, HOUR));
-            order(wire, 2, new Vigil.Rest());
+            order(wire, 1, new WatchdogDeadline.Armed(System.nanoTime() + HOUR, HOUR));
+            order(wire, 2, new WatchdogDeadline.Disarmed());
         }
         Eventually.within(LIMIT, () -> !Files.exists(watchdog.socket()));
         assertThat(stopped()).isEqualTo(1);
@@ -205,16 +205,16 @@ class WatchdogProgramTest {
         start(program);
         long end;
         try (var wire = connect()) {
-            order(wire, 1, new Vigil.Rest(), System.nanoTime() + HOUR);
+            order(wire, 1, new WatchdogDeadline.Disarmed(), System.nanoTime() + HOUR);
             Eventually.within(LIMIT, () -> stopped() == 3);
-            assertThat(vigil()).isEqualTo(new Vigil.Rest());
-            order(wire, 2, new Vigil.Rest(), System.nanoTime());
+            assertThat(watchdogDeadline()).isEqualTo(new WatchdogDeadline.Disarmed());
+            order(wire, 2, new WatchdogDeadline.Disarmed(), System.nanoTime());
             Eventually.within(LIMIT, () -> stopped() == 0);
 
-            order(wire, 3, new Vigil.Rest(), System.nanoTime() + HOUR);
+            order(wire, 3, new WatchdogDeadline.Disarmed(), System.nanoTime() + HOUR);
             Eventually.within(LIMIT, () -> stopped() == 3);
             end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
-            order(wire, 4, new Vigil.Rest(), end);
+            order(wire, 4, new WatchdogDeadline.Disarmed(), end);
         }
         Eventually.within(LIMIT, () -> stopped() == 0);
         assertThat(System.nanoTime() - end).isPositive();
@@ -229,7 +229,7 @@ class WatchdogProgramTest {
         start(program);
         try (var wire = connect()) {
             var deadline = System.nanoTime() + Duration.ofMillis(300).toNanos();
-            order(wire, 1, new Vigil.Guard(deadline), System.nanoTime() + HOUR);
+            order(wire, 1, new WatchdogDeadline.Armed(deadline), System.nanoTime() + HOUR);
             Eventually.within(LIMIT, () -> !server.isAlive());
         }
     }
@@ -241,7 +241,7 @@ class WatchdogProgramTest {
         Eventually.within(LIMIT, () -> stopped() == 1);
         start(program);
         try (var wire = connect()) {
-            order(wire, 1, new Vigil.Rest(), System.nanoTime());
+            order(wire, 1, new WatchdogDeadline.Disarmed(), System.nanoTime());
             Eventually.within(LIMIT, () -> stopped() == 0);
         }
         assertThat(Processes.in(data)).hasSize(1);
@@ -282,7 +282,7 @@ class WatchdogProgramTest {
         var server = shell(data, "exec sleep 300");
         var command = new ArrayList<>(WatchdogProgram.command(agent));
         command.addAll(
-                List.of(watchdog.socket().toString(), data.toString(), new Vigil.Guard(System.nanoTime()).line()));
+                List.of(watchdog.socket().toString(), data.toString(), new WatchdogDeadline.Armed(System.nanoTime()).line()));
         var failing = new ProcessBuilder(command);
         failing.environment().put("LD_PRELOAD", agent.resolve("fail.so").toString());
         started.add(failing.start());
@@ -299,7 +299,7 @@ class WatchdogProgramTest {
         // With a deadline, so that it does not exit between two connections.
         watchdog.start(
                 watchdog.program(),
-                new Vigil.Guard(System.nanoTime() + Duration.ofHours(2).toNanos()).line());
+                new WatchdogDeadline.Armed(System.nanoTime() + Duration.ofHours(2).toNanos()).line());
         Eventually.within(LIMIT, () -> {
             try (var _ = connect()) {
                 return true;
@@ -327,32 +327,32 @@ class WatchdogProgramTest {
         return SocketChannel.open(UnixDomainSocketAddress.of(watchdog.socket()));
     }
 
-    private Wire connect() throws IOException {
-        var wire = new Wire(open());
+    private WatchdogConnection connect() throws IOException {
+        var wire = new WatchdogConnection(open());
         assertThat(wire.greeting()).isPresent();
         return wire;
     }
 
-    private Vigil vigil() throws IOException {
-        try (var wire = new Wire(open())) {
-            return wire.greeting().orElseThrow().vigil();
+    private WatchdogDeadline watchdogDeadline() throws IOException {
+        try (var wire = new WatchdogConnection(open())) {
+            return wire.greeting().orElseThrow().deadline();
         }
     }
 
-    private static void order(Wire wire, long number, Vigil vigil) throws IOException {
-        order(wire, new Wire.Order(number, vigil, Optional.empty()));
+    private static void order(WatchdogConnection wire, long number, WatchdogDeadline watchdogDeadline) throws IOException {
+        order(wire, new WatchdogConnection.Order(number, watchdogDeadline, Optional.empty()));
     }
 
-    private static void order(Wire wire, long number, Vigil vigil, long frozenUntil) throws IOException {
-        order(wire, new Wire.Order(number, vigil, Optional.of(frozenUntil)));
+    private static void order(WatchdogConnection wire, long number, WatchdogDeadline watchdogDeadline, long frozenUntil) throws IOException {
+        order(wire, new WatchdogConnection.Order(number, watchdogDeadline, Optional.of(frozenUntil)));
     }
 
-    private static void order(Wire wire, Wire.Order order) throws IOException {
-        wire.say(order);
-        assertThat(wire.order()).contains(new Wire.Order(order.number(), order.vigil(), Optional.empty()));
+    private static void order(WatchdogConnection wire, WatchdogConnection.Order order) throws IOException {
+        wire.send(order);
+        assertThat(wire.order()).contains(new WatchdogConnection.Order(order.number(), order.deadline(), Optional.empty()));
     }
 
-    private static boolean isAcknowledged(Wire wire) {
+    private static boolean isAcknowledged(WatchdogConnection wire) {
         try {
             return wire.order().isPresent();
         } catch (IOException reset) {

@@ -21,12 +21,12 @@ class InboxTest {
         Eventually.within(
                 Duration.ofSeconds(10),
                 () -> senders.stream().noneMatch(sender -> sender.getState() == Thread.State.RUNNABLE));
-        IntStream.range(0, 100).forEach(n -> inbox.add(new Input.Surrounded(List.of(Condition.of(Condition.Code.ADVICE, "warning " + n)))));
+        IntStream.range(0, 100).forEach(n -> inbox.add(new Input.ConditionsChanged(List.of(Condition.of(Condition.Code.ADVICE, "warning " + n)))));
         inbox.add(new Input.Saved(1, true));
 
         inbox.done(inbox.next(0));
 
-        assertThat(inbox.next(0)).isEqualTo(new Input.Surrounded(List.of(Condition.of(Condition.Code.ADVICE, "warning 99"))));
+        assertThat(inbox.next(0)).isEqualTo(new Input.ConditionsChanged(List.of(Condition.of(Condition.Code.ADVICE, "warning 99"))));
         assertThat(inbox.next(0)).isEqualTo(new Input.Saved(1, true));
         assertThat(inbox.next(Duration.ofSeconds(10).toNanos())).isInstanceOf(Input.ChannelOpened.class);
         senders.forEach(Thread::interrupt);

@@ -53,7 +53,7 @@ public final class BackupCommand extends OperationCommand {
     }
 
     @Override
-    public Duration patience() {
+    public Duration timeout() {
         return Duration.ofHours(24);
     }
 

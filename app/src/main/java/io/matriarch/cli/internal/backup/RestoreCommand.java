@@ -141,7 +141,7 @@ public final class RestoreCommand extends OperationCommand {
     }
 
     @Override
-    public Duration patience() {
+    public Duration timeout() {
         return Duration.ofDays(2);
     }
 

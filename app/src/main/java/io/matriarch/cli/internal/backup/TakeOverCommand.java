@@ -40,7 +40,7 @@ public final class TakeOverCommand extends OperationCommand {
     }
 
     @Override
-    public Duration patience() {
+    public Duration timeout() {
         return Duration.ofHours(24);
     }
 

@@ -101,7 +101,7 @@ public final class ReplayCommand extends ClientCommand {
         var path = Paths.cluster(cluster) + "/state" + query;
         switch (output) {
             case json -> shell().say(server.get(path, JsonNode.class).toPrettyString());
-            case text -> StateStory.lines(server.get(path, StateBody.class)).forEach(shell()::say);
+            case text -> StateText.lines(server.get(path, StateBody.class)).forEach(shell()::say);
         }
         return ExitCode.DONE;
     }

@@ -3,7 +3,7 @@ package io.matriarch.cli.internal.failover;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
-import io.matriarch.cli.internal.operation.OperationStory;
+import io.matriarch.cli.internal.operation.OperationFollower;
 import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
@@ -48,7 +48,7 @@ public final class PauseCommand extends PlannedCommand {
                 Paths.cluster(cluster) + "/pause",
                 new PauseRequest(Optional.of(handsOff).filter(on -> on)),
                 AnswerBody.class);
-        OperationStory.tellAtOnce(this, server, cluster, answer);
+        OperationFollower.tellAtOnce(this, server, cluster, answer);
         return handsOff && !isDryRun() ? awaitAgents(server) : ExitCode.DONE;
     }
 

@@ -3,7 +3,7 @@ package io.matriarch.cli.internal.failover;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
-import io.matriarch.cli.internal.operation.OperationStory;
+import io.matriarch.cli.internal.operation.OperationFollower;
 import io.matriarch.cli.internal.shell.ExitCode;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
@@ -29,7 +29,7 @@ public final class ResumeCommand extends PlannedCommand {
     @Override
     public int run(ServerClient server) {
         var answer = post(server, Paths.cluster(cluster) + "/resume", new NoBody(), AnswerBody.class);
-        OperationStory.tellAtOnce(this, server, cluster, answer);
+        OperationFollower.tellAtOnce(this, server, cluster, answer);
         return ExitCode.DONE;
     }
 }

@@ -3,11 +3,11 @@ package io.matriarch.cli.internal.handover;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
-import io.matriarch.cli.internal.operation.OperationStory;
+import io.matriarch.cli.internal.operation.OperationFollower;
 import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.InterruptMessage;
 import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.http.wire.HandoverBody;
 import io.matriarch.http.wire.WireJson;
@@ -45,12 +45,12 @@ final class HandoverOptions {
         if (plan.answer().isEmpty()) {
             text.say("dry run: nothing was changed");
         } else if (noWait) {
-            new OperationStory(server, text).begin(plan.answer().get());
+            new OperationFollower(server, text).begin(plan.answer().get());
         } else {
-            Parting.during(
+            InterruptMessage.during(
                     text,
                     "the operation continues on the server; see matriarch events " + cluster,
-                    () -> new OperationStory(server, text)
+                    () -> new OperationFollower(server, text)
                             .follow(cluster, plan.answer().get(), timeout));
         }
         command.format()

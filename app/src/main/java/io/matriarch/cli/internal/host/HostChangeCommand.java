@@ -4,9 +4,9 @@ import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.Patience;
+import io.matriarch.cli.internal.shell.ServerRetry;
 import io.matriarch.cli.internal.shell.Shell;
-import io.matriarch.cluster.internal.host.Waves;
+import io.matriarch.cluster.internal.host.MaintenanceWaves;
 import io.matriarch.http.wire.internal.HostsBody;
 import java.time.Duration;
 import java.util.Comparator;
@@ -54,7 +54,7 @@ abstract class HostChangeCommand extends PlannedCommand {
         format().show(shell(), ended, () -> {});
         var failure = ended.hosts().stream()
                 .filter(host -> host.failure().isPresent())
-                .min(Comparator.comparing(host -> host.failure().orElseThrow().startsWith(Waves.NOT_BEGUN)));
+                .min(Comparator.comparing(host -> host.failure().orElseThrow().startsWith(MaintenanceWaves.NOT_BEGUN)));
         if (failure.isPresent()) {
             throw CliFailure.failed("%s: %s"
                     .formatted(failure.get().host(), failure.get().failure().orElseThrow()));
@@ -88,7 +88,7 @@ abstract class HostChangeCommand extends PlannedCommand {
                 return new HostsBody(begun.operation(), hosts, begun.warnings());
             }
             shell().rest(POLL);
-            hosts = new Patience(shell())
+            hosts = new ServerRetry(shell())
                             .askUntil(
                                     shell().deadline(WITHOUT_SERVER),
                                     () -> server.get(HostCommand.HOSTS, HostsBody.class))

@@ -6,7 +6,7 @@ import io.matriarch.cli.internal.inventory.VaultOptions;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.host.InventorySource;
-import io.matriarch.host.Options;
+import io.matriarch.host.HostCommandOptions;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
 import io.matriarch.inventory.internal.HostLookup;
@@ -53,11 +53,11 @@ public final class HostOptions {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec command;
 
-    public Options options() {
+    public HostCommandOptions options() {
         if (key != null && !(Files.isRegularFile(key) && Files.isReadable(key))) {
             throw CliFailure.usage("--ssh-key: cannot read " + key);
         }
-        return new Options(
+        return new HostCommandOptions(
                 Optional.ofNullable(config), Optional.ofNullable(user), Optional.ofNullable(key), System.getenv());
     }
 

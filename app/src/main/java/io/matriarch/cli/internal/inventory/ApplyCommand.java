@@ -4,11 +4,11 @@ import io.matriarch.cli.InstanceTable;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
-import io.matriarch.cli.internal.operation.OperationStory;
+import io.matriarch.cli.internal.operation.OperationFollower;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.InterruptMessage;
 import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
@@ -111,7 +111,7 @@ public final class ApplyCommand extends PlannedCommand {
     private int preview(ServerClient server, ApplyRequest request) {
         var plan = server.post(path(), request, ApplyBody.class);
         format().show(shell(), plan, () -> {
-            PlanStory.lines(plan).forEach(shell()::say);
+            ApplyPlanText.lines(plan).forEach(shell()::say);
             PlanText.lines(plan.plans().orElse(List.of()), false).forEach(shell()::say);
             shell().say("dry run: nothing was changed");
         });
@@ -126,7 +126,7 @@ public final class ApplyCommand extends PlannedCommand {
     private ApplyBody apply(ServerClient server, ApplyRequest request) {
         var first = request.text().length() > LARGE_CHARACTERS ? request.continuingAfter("") : request;
         var plan = post(server, path(), first, ApplyBody.class);
-        PlanStory.lines(plan).forEach(shell()::say);
+        ApplyPlanText.lines(plan).forEach(shell()::say);
         while (plan.continueAfter().isPresent()) {
             var applied =
                     plan.clusters().stream().filter(cluster -> cluster.answer().isPresent());
@@ -139,7 +139,7 @@ public final class ApplyCommand extends PlannedCommand {
     }
 
     private void await(ServerClient server, ApplyRequest request, ApplyBody plan) {
-        var rows = Parting.during(
+        var rows = InterruptMessage.during(
                 shell(), "the operation continues on the server; check its progress with matriarch list", () -> {
                     plan.clusters()
                             .forEach(cluster -> cluster.answer()
@@ -159,11 +159,11 @@ public final class ApplyCommand extends PlannedCommand {
     }
 
     private void follow(ServerClient server, ApplyBody plan, ClusterName cluster, AnswerBody answer) {
-        var story = new OperationStory(server, shell());
+        var follower = new OperationFollower(server, shell());
         if (BuildProgress.isLarge(plan)) {
-            story.followAtOnce(cluster, answer, timeout);
+            follower.followAtOnce(cluster, answer, timeout);
         } else {
-            story.follow(cluster, answer, timeout);
+            follower.follow(cluster, answer, timeout);
         }
     }
 

@@ -5,7 +5,7 @@ import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.Patience;
+import io.matriarch.cli.internal.shell.ServerRetry;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.http.wire.ClusterBody;
@@ -142,7 +142,7 @@ final class BuildProgress {
     }
 
     /** Waits only for the declared instances. */
-    private Built look(ApplyBody plan, long giveUpAt) {
+    private BuildStatus look(ApplyBody plan, long giveUpAt) {
         var rows = new ArrayList<RowBody>();
         var pending = new ArrayList<String>();
         var shortfalls = new ArrayList<ShortfallBody>();
@@ -166,7 +166,7 @@ final class BuildProgress {
         rows.removeIf(row -> !declared.contains(row.instance()));
         pending.retainAll(declared);
         shortfalls.removeIf(lack -> !declared.contains(lack.instance()));
-        return new Built(declared.size(), rows, pending, shortfalls, fallbacks);
+        return new BuildStatus(declared.size(), rows, pending, shortfalls, fallbacks);
     }
 
     /** Read once for each upgrade, because the server replays the journal for it. */
@@ -200,10 +200,10 @@ final class BuildProgress {
     }
 
     private <T> T get(String path, Class<T> type) {
-        return new Patience(shell).ask(() -> server.get(path, type));
+        return new ServerRetry(shell).ask(() -> server.get(path, type));
     }
 
-    private void tellCount(Built seen) {
+    private void tellCount(BuildStatus seen) {
         var now = shell.ticker().nanos();
         var waiting = seen.unwell();
         var count = "%d of %d instances are ready".formatted(seen.declared() - waiting.size(), seen.declared());

@@ -5,7 +5,7 @@ import io.matriarch.cli.internal.client.ClientCommand;
 import io.matriarch.cli.internal.client.Paths;
 import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
-import io.matriarch.cli.internal.operation.OperationStory;
+import io.matriarch.cli.internal.operation.OperationFollower;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.CommandGroup;
 import io.matriarch.cli.internal.shell.Durations;
@@ -216,7 +216,7 @@ public final class BranchCommand extends CommandGroup {
             var branch = meant.getFirst();
             var answer = delete(server, path(cluster) + "/" + branch.id());
             if (isDryRun()) {
-                OperationStory.tellAtOnce(this, server, cluster, answer);
+                OperationFollower.tellAtOnce(this, server, cluster, answer);
                 return ExitCode.DONE;
             }
             format().show(

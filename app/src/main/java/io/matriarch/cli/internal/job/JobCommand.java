@@ -7,7 +7,7 @@ import io.matriarch.cli.internal.operation.MaintenanceOutput;
 import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.InterruptMessage;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.http.wire.WireJson;
@@ -57,14 +57,14 @@ abstract class JobCommand extends PlannedCommand {
             return ExitCode.DONE;
         }
         var operation = answer.operation().orElseThrow();
-        var story = new JobStory(server, forText(), cluster, answer);
+        var follower = new JobFollower(server, forText(), cluster, answer);
         var exitCode = noWait
-                ? story.begin()
-                : Parting.during(
+                ? follower.begin()
+                : InterruptMessage.during(
                         shell(),
                         "the operation continues on the server; `matriarch abort %s %s` ends it"
                                 .formatted(cluster, operation),
-                        () -> story.follow(timeout));
+                        () -> follower.follow(timeout));
         var hasFailed = exitCode != ExitCode.DONE;
         var result = WireJson.lenient()
                 .createObjectNode()
@@ -72,10 +72,10 @@ abstract class JobCommand extends PlannedCommand {
                 .put("status", noWait ? "started" : hasFailed ? "failed" : "completed")
                 .put("operation", operation);
         var lines = noWait || hasFailed ? List.<String>of() : completed(server, cluster, operation, result);
-        result.putArray("events").addAll(story.events());
+        result.putArray("events").addAll(follower.events());
         format().show(shell(), result, () -> lines.forEach(shell()::say));
         if (hasFailed) {
-            throw CliFailure.failed(String.join("; ", story.failures()));
+            throw CliFailure.failed(String.join("; ", follower.failures()));
         }
         return exitCode;
     }

@@ -4,7 +4,7 @@ import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.secret.KeyTransfer;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ final class JournalMigrateCommand extends JournalSubcommand {
         var source = journalOf(from);
         var target = journalOf(to);
         var sourceKey = existingKeyFile(keyFile).orElse(source.keyFile().path());
-        var key = new KeyTransfer(Optional.of(sourceKey), target.keyFile().path(), SecureChance.system());
+        var key = new KeyTransfer(Optional.of(sourceKey), target.keyFile().path(), SecureRandoms.system());
         return copied(
                 "migrated " + source.url(),
                 target,

@@ -5,7 +5,7 @@ import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.secret.KeyTransfer;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,7 +52,7 @@ final class JournalRestoreCommand extends JournalSubcommand {
     @Override
     Result run(Progress progress) {
         var target = journalOf(config);
-        var key = new KeyTransfer(existingKeyFile(keyFile), target.keyFile().path(), SecureChance.system());
+        var key = new KeyTransfer(existingKeyFile(keyFile), target.keyFile().path(), SecureRandoms.system());
         return copied(
                 "restored " + file,
                 target,

@@ -4,7 +4,7 @@ import io.matriarch.cli.internal.client.PlannedCommand;
 import io.matriarch.cli.internal.client.ServerClient;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.InterruptMessage;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.http.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
@@ -37,17 +37,17 @@ public abstract class OperationCommand extends PlannedCommand {
             return ExitCode.DONE;
         }
         var answer = begin(server);
-        var story = new OperationStory(server, forText())
+        var follower = new OperationFollower(server, forText())
                 .endingAnyhow(this::onlyHasToEnd)
                 .showingProgress(showsProgress());
         var parting = "the operation continues on the server; see matriarch events " + cluster();
         var exitCode = noWait
-                ? story.begin(answer)
-                : Parting.during(
+                ? follower.begin(answer)
+                : InterruptMessage.during(
                         shell(),
                         parting,
-                        () -> story.follow(cluster(), answer, timeout == null ? patience() : timeout));
-        output().result(story.soFar(answer), !noWait);
+                        () -> follower.follow(cluster(), answer, timeout == null ? timeout() : timeout));
+        output().result(follower.soFar(answer), !noWait);
         return exitCode;
     }
 
@@ -74,7 +74,7 @@ public abstract class OperationCommand extends PlannedCommand {
     }
 
     /** The default of {@code --timeout}. */
-    public Duration patience() {
+    public Duration timeout() {
         return Duration.ofMinutes(2);
     }
 

@@ -79,8 +79,8 @@ public final class RestartCommand extends OperationCommand {
     }
 
     @Override
-    public Duration patience() {
-        return rolling ? FOR_ALL_INSTANCES : super.patience();
+    public Duration timeout() {
+        return rolling ? FOR_ALL_INSTANCES : super.timeout();
     }
 
     @Override

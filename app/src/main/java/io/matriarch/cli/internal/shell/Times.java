@@ -1,6 +1,6 @@
 package io.matriarch.cli.internal.shell;
 
-import io.matriarch.explain.Moments;
+import io.matriarch.explain.TimeArguments;
 import java.time.Instant;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -10,8 +10,8 @@ public final class Times implements ITypeConverter<String> {
 
     @Override
     public String convert(String text) {
-        if (Moments.parse(text, Instant.EPOCH).isEmpty()) {
-            throw new TypeConversionException("'%s': %s".formatted(text, Moments.RULE));
+        if (TimeArguments.parse(text, Instant.EPOCH).isEmpty()) {
+            throw new TypeConversionException("'%s': %s".formatted(text, TimeArguments.RULE));
         }
         return text;
     }

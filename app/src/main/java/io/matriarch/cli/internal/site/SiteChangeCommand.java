@@ -8,7 +8,7 @@ import io.matriarch.cli.internal.shell.CliFailure;
 import io.matriarch.cli.internal.shell.DestroysText;
 import io.matriarch.cli.internal.shell.Durations;
 import io.matriarch.cli.internal.shell.ExitCode;
-import io.matriarch.cli.internal.shell.Parting;
+import io.matriarch.cli.internal.shell.InterruptMessage;
 import io.matriarch.cli.internal.shell.PlanText;
 import io.matriarch.cli.internal.shell.Shell;
 import io.matriarch.explain.internal.discard.DestructionBody;
@@ -41,7 +41,7 @@ abstract class SiteChangeCommand extends PlannedCommand {
     private boolean noWait;
 
     private final String action;
-    private final Duration patience;
+    private final Duration retryFor;
     private List<String> plan = List.of();
     private Optional<List<DestructionBody>> destroys = Optional.of(List.of());
     private List<String> printed = List.of();
@@ -57,11 +57,11 @@ abstract class SiteChangeCommand extends PlannedCommand {
             Optional<List<PlanBody>> plans,
             List<JsonNode> events) {}
 
-    /** @param patience how long a refusal that {@link #mayPass} is retried */
-    SiteChangeCommand(Shell shell, String action, Duration patience) {
+    /** @param retryFor how long a refusal that {@link #mayPass} is retried */
+    SiteChangeCommand(Shell shell, String action, Duration retryFor) {
         super(shell);
         this.action = action;
-        this.patience = patience;
+        this.retryFor = retryFor;
     }
 
     abstract ClusterName cluster();
@@ -87,8 +87,8 @@ abstract class SiteChangeCommand extends PlannedCommand {
         return cluster();
     }
 
-    void follow(SiteStory story) {
-        story.followUntil(_ -> false);
+    void follow(SiteFollower follower) {
+        follower.followUntil(_ -> false);
     }
 
     /** Whether the standard output is kept for the token. */
@@ -121,7 +121,7 @@ abstract class SiteChangeCommand extends PlannedCommand {
     }
 
     private Result carryOut(ServerClient server) {
-        var deadline = shell().deadline(patience);
+        var deadline = shell().deadline(retryFor);
         for (var first = true; ; first = false) {
             var issued = issuedToken(server);
             if (issued.isPresent()) {
@@ -146,7 +146,7 @@ abstract class SiteChangeCommand extends PlannedCommand {
                     throw refusal;
                 }
                 if (first) {
-                    shell().warn("waiting up to %d s: %s".formatted(patience.toSeconds(), refusal.sentence()));
+                    shell().warn("waiting up to %d s: %s".formatted(retryFor.toSeconds(), refusal.sentence()));
                 }
                 shell().rest(POLL);
                 continue;
@@ -188,16 +188,16 @@ abstract class SiteChangeCommand extends PlannedCommand {
     }
 
     private Result await(ServerClient server, AnswerBody answer) {
-        var story = new SiteStory(server, progress(), timeout);
-        story.begin(origin(), answer);
+        var follower = new SiteFollower(server, progress(), timeout);
+        follower.begin(origin(), answer);
         String status;
         if (answer.operation().isEmpty()) {
             status = answer.events().isEmpty() ? "nothing-to-do" : "completed";
         } else if (noWait) {
             status = "started";
         } else {
-            status = Parting.during(shell(), "the operation continues on the server; see matriarch operations", () -> {
-                follow(story);
+            status = InterruptMessage.during(shell(), "the operation continues on the server; see matriarch operations", () -> {
+                follow(follower);
                 return "completed";
             });
         }
@@ -205,12 +205,12 @@ abstract class SiteChangeCommand extends PlannedCommand {
                 cluster().value(),
                 status,
                 answer.operation(),
-                story.events()
-                        .flatMap(event -> SiteStory.tokenIn(event).stream())
+                follower.events()
+                        .flatMap(event -> SiteFollower.tokenIn(event).stream())
                         .findFirst(),
                 plan,
                 destroys,
                 plans,
-                story.printed());
+                follower.printed());
     }
 }

@@ -133,9 +133,9 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        void follow(SiteStory story) {
-            story.include(cluster, before.orElseThrow().sequence());
-            super.follow(story);
+        void follow(SiteFollower follower) {
+            follower.include(cluster, before.orElseThrow().sequence());
+            super.follow(follower);
         }
     }
 
@@ -199,8 +199,8 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        void follow(SiteStory story) {
-            story.followUntil(event -> SiteStory.tokenIn(event).isPresent());
+        void follow(SiteFollower follower) {
+            follower.followUntil(event -> SiteFollower.tokenIn(event).isPresent());
         }
     }
 
@@ -348,9 +348,9 @@ public final class SiteCommand extends CommandGroup {
         }
 
         @Override
-        void follow(SiteStory story) {
-            super.follow(story);
-            var kept = story.events()
+        void follow(SiteFollower follower) {
+            super.follow(follower);
+            var kept = follower.events()
                     .flatMap(event -> quarantineIn(event).stream())
                     .toList();
             (kept.isEmpty() ? List.of("no member has reported any") : kept)

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
 public final class EventsCommand extends ClientCommand {
 
     private static final JsonMapper JSON = WireJson.lenient();
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final String DATA = "data:";
 
@@ -153,13 +153,13 @@ public final class EventsCommand extends ClientCommand {
     private void follow(ServerClient server, ClusterName name, long first, Predicate<JsonNode> wanted) {
         var next = first;
         var seen = false;
-        var giveUpAt = shell().deadline(PATIENCE);
+        var giveUpAt = shell().deadline(TIMEOUT);
         while (true) {
             try (var stream = server.stream("%s/events/stream?from=%d".formatted(Paths.cluster(name), next));
                     var lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
                 seen = true;
                 for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-                    giveUpAt = shell().deadline(PATIENCE);
+                    giveUpAt = shell().deadline(TIMEOUT);
                     if (line.startsWith(DATA)) {
                         var event = JSON.readTree(line.substring(DATA.length()));
                         if (wanted.test(event)) {

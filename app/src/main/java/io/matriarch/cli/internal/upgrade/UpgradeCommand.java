@@ -73,7 +73,7 @@ public final class UpgradeCommand extends OperationCommand {
     }
 
     @Override
-    public Duration patience() {
+    public Duration timeout() {
         return major.isGiven() ? MajorUpgradeOptions.TIMEOUT : RestartCommand.FOR_ALL_INSTANCES;
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public record BackupCalendar(CommandDecider decider, Instant backupsAt, Instant orderedAt, Instant drillsAt) {
 
     /** For the agent to report that it has begun the backup for which it asked. */
-    private static final Duration REPORTED = Duration.ofSeconds(20);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(20);
 
     public record Step(BackupCalendar next, List<ClusterEvent> events) {}
 
@@ -64,15 +64,15 @@ public record BackupCalendar(CommandDecider decider, Instant backupsAt, Instant 
         var state = context.state();
         var now = context.now();
         var needed = state.leader()
-                .filter(leader -> !now.isBefore(leader.since().plus(BackupTimes.SETTLED))
-                        && !now.isBefore(orderedAt.plus(REPORTED)))
-                .flatMap(leader -> context.seen()
+                .filter(leader -> !now.isBefore(leader.since().plus(BackupTimes.DELAY_AFTER_PROMOTION))
+                        && !now.isBefore(orderedAt.plus(REPORT_TIMEOUT)))
+                .flatMap(leader -> context.observations()
                         .node(leader.instance())
                         .storage()
                         .integrityOrNone()
                         .archive())
                 .flatMap(ArchiveHealth::backupNeeded);
-        return BackupTimes.due(state, context.seen(), backupsAt, orderedAt, now)
+        return BackupTimes.due(state, context.observations(), backupsAt, orderedAt, now)
                 .or(() -> needed.map(_ -> BackupType.INCR))
                 .map(ClusterCommand.Backup::new)
                 .map(command -> needed.map(
@@ -108,10 +108,10 @@ public record BackupCalendar(CommandDecider decider, Instant backupsAt, Instant 
             return Stream.of(now);
         }
         var pauses = Stream.concat(
-                state.leader().stream().map(leader -> leader.since().plus(BackupTimes.SETTLED)),
-                Stream.of(orderedAt.plus(REPORTED), orderedAt.plus(BackupTimes.AGAIN)));
+                state.leader().stream().map(leader -> leader.since().plus(BackupTimes.DELAY_AFTER_PROMOTION)),
+                Stream.of(orderedAt.plus(REPORT_TIMEOUT), orderedAt.plus(BackupTimes.RETRY_PAUSE)));
         var crontab = Stream.concat(
-                state.settings().around().backups().flatMap(BackupSpec::schedule).stream()
+                state.settings().sidecars().backups().flatMap(BackupSpec::schedule).stream()
                         .flatMap(schedule -> schedule.entries().stream())
                         .map(BackupSchedule.Entry::times),
                 new DrillHistory(state).declared().schedule().stream());

@@ -23,10 +23,10 @@ import java.util.Optional;
 final class BackupTimes {
 
     /** The delay after a promotion, so that clients and standbys reconnect first. */
-    static final Duration SETTLED = Duration.ofSeconds(30);
+    static final Duration DELAY_AFTER_PROMOTION = Duration.ofSeconds(30);
 
     /** The pause before a failed backup is repeated. */
-    static final Duration AGAIN = Duration.ofHours(1);
+    static final Duration RETRY_PAUSE = Duration.ofHours(1);
 
     private BackupTimes() {}
 
@@ -36,33 +36,33 @@ final class BackupTimes {
      * @param last up to when the declared times have been checked
      * @param ordered when the calendar last started a backup
      */
-    static Optional<BackupType> due(ClusterState state, Observations seen, Instant last, Instant ordered, Instant now) {
-        var declared = state.settings().around().backups();
+    static Optional<BackupType> due(ClusterState state, Observations observations, Instant last, Instant ordered, Instant now) {
+        var declared = state.settings().sidecars().backups();
         if (declared.isEmpty() || state.leader().isEmpty() || state.isStandby()) {
             return Optional.empty();
         }
         var leader = state.leader().get();
-        var archive = seen.node(leader.instance())
-                .word()
+        var archive = observations.node(leader.instance())
+                .currentReport()
                 .flatMap(AgentReport::archive)
-                .filter(_ -> !hasDamagedBackups(seen.node(leader.instance())));
-        var onHost = HostAge.onHost(seen.node(leader.instance()), leader.since());
+                .filter(_ -> !hasDamagedBackups(observations.node(leader.instance())));
+        var onHost = HostAge.onHost(observations.node(leader.instance()), leader.since());
         return due(declared.get(), leader.since(), onHost, archive, last, ordered, now);
     }
 
     /** The most complete type of backup that is due, on a primary that was promoted at {@code ledSince}. */
     static Optional<BackupType> due(
             BackupSpec declared,
-            Instant ledSince,
-            Instant ledSinceOnHost,
+            Instant primarySince,
+            Instant primarySinceOnHost,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<ArchiveReport> archive,
             Instant last,
             Instant ordered,
             Instant now) {
         var needed = archive.filter(report -> report.trouble().isEmpty())
-                .flatMap(report -> needed(declared, ledSinceOnHost, report));
-        var wasTried = !ordered.isBefore(ledSince) && now.isBefore(ordered.plus(AGAIN));
-        if (needed.isPresent() && !wasTried && !now.isBefore(ledSince.plus(SETTLED))) {
+                .flatMap(report -> needed(declared, primarySinceOnHost, report));
+        var wasTried = !ordered.isBefore(primarySince) && now.isBefore(ordered.plus(RETRY_PAUSE));
+        if (needed.isPresent() && !wasTried && !now.isBefore(primarySince.plus(DELAY_AFTER_PROMOTION))) {
             return needed;
         }
         return declared.schedule().stream()
@@ -74,15 +74,15 @@ final class BackupTimes {
     }
 
     /** The backup without which no new write could be restored. */
-    private static Optional<BackupType> needed(BackupSpec declared, Instant ledSince, ArchiveReport archive) {
+    private static Optional<BackupType> needed(BackupSpec declared, Instant primarySince, ArchiveReport archive) {
         if (archive.backups().isEmpty()) {
-            return Optional.of(BackupType.FULL).filter(_ -> declared.beginsByItself());
+            return Optional.of(BackupType.FULL).filter(_ -> declared.takesFirstBackup());
         }
         if (archive.goesOnFrom().isPresent()) {
             return Optional.of(BackupType.INCR);
         }
         var goesOn =
-                declared.isRemote() || !archive.backups().getLast().endedAt().isBefore(ledSince);
+                declared.isRemote() || !archive.backups().getLast().endedAt().isBefore(primarySince);
         return goesOn ? Optional.empty() : Optional.of(BackupType.INCR);
     }
 

@@ -20,8 +20,8 @@ public final class IntegrityProgress {
         var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            var node = context.seen().node(instance.id());
-            if (node.word().isEmpty()) {
+            var node = context.observations().node(instance.id());
+            if (node.currentReport().isEmpty()) {
                 continue;
             }
             var report = node.storage().integrityOrNone();

@@ -1,7 +1,7 @@
 package io.matriarch.cluster.internal.backup;
 
 import io.matriarch.cluster.internal.catalog.CatalogDecisions;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.failover.FailoverPolicy;
 import io.matriarch.failover.Observations;
@@ -13,7 +13,7 @@ import io.matriarch.protocol.cluster.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,24 +27,24 @@ public final class RestoreProgress {
     private RestoreProgress() {}
 
     public static List<ClusterEvent> events(
-            ClusterState state, Observations seen, InstanceState instance, Instant now) {
+            ClusterState state, Observations observations, InstanceState instance, Instant now) {
         var task = instance.task().orElseThrow();
-        var outcome = seen.node(instance.id()).report().flatMap(report -> report.outcomeOf(task.operation()));
+        var outcome = observations.node(instance.id()).report().flatMap(report -> report.outcomeOf(task.operation()));
         if (outcome.isEmpty()) {
             return List.of();
         }
         var failure = outcome.get()
                 .failure()
                 .or(() -> overtaken(state, task))
-                .or(() -> unfenced(state, seen, instance.id(), now));
+                .or(() -> unfenced(state, observations, instance.id(), now));
         if (failure.isPresent()) {
-            return List.of(Endings.failed(instance.id(), task, failure.get(), now));
+            return List.of(OperationEndings.failed(instance.id(), task, failure.get(), now));
         }
         // The agent stops PostgreSQL and replaces the data directory before it asks for the leader key.
-        return state.change().isPresent() || seen.key() instanceof LeaderKey.Unknown
+        return state.change().isPresent() || observations.key() instanceof LeaderKey.Unknown
                 ? List.of()
                 : CatalogDecisions.onRestore(
-                        state, new FailoverDecision(state, seen, now).afterRestore(instance.id(), task));
+                        state, new FailoverDecision(state, observations, now).afterRestore(instance.id(), task));
     }
 
     /**
@@ -60,11 +60,11 @@ public final class RestoreProgress {
     }
 
     /** A reachable primary stops when it is told to. An unreachable one has to be fenced. */
-    private static Optional<String> unfenced(ClusterState state, Observations seen, InstanceId instance, Instant now) {
+    private static Optional<String> unfenced(ClusterState state, Observations observations, InstanceId instance, Instant now) {
         return state.leader()
                 .filter(leader -> !leader.instance().equals(instance)
-                        && !seen.node(leader.instance()).isAttached())
-                .flatMap(leader -> FailoverPolicy.signsOfLife(state, leader, seen, now)
+                        && !observations.node(leader.instance()).isAttached())
+                .flatMap(leader -> FailoverPolicy.signsOfLife(state, leader, observations, now)
                         .map(why -> "%s may still accept writes: %s".formatted(leader.instance(), why)));
     }
 
@@ -72,7 +72,7 @@ public final class RestoreProgress {
     public static Optional<ClusterEvent> systemRestored(
             ClusterState state, LeadershipChange.Failover change, Instant now) {
         return change.restored()
-                .flatMap(Restoration::source)
+                .flatMap(RestoreSpec::source)
                 .filter(source -> !state.system().equals(Optional.of(source.system())))
                 .map(source -> new SystemRestored(
                         change.operation(), change.to(), source.system(), source.majorVersion(), now));

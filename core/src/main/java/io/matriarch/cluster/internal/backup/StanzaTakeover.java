@@ -21,7 +21,7 @@ public final class StanzaTakeover {
             return backup;
         }
         var events = new ArrayList<ClusterEvent>();
-        var inside = state.settings().inside();
+        var inside = state.settings().databaseSettings();
         if (!inside.archiving().equals(inside)) {
             events.add(new ClusterReconfigured(state.settings().withInterior(inside.archiving()), now));
         }

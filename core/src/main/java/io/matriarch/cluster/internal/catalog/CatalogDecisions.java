@@ -61,7 +61,7 @@ public final class CatalogDecisions {
     /** The generation that an {@code apply} of {@code next} opens; none if the primary is known to have nothing to do. */
     public static Optional<ClusterEvent> onApply(
             ClusterState state, ClusterSettings next, ClusterSpec spec, Instant now) {
-        if (next.inside().upstream().isPresent()) {
+        if (next.databaseSettings().upstream().isPresent()) {
             return Optional.empty();
         }
         var findings = findings(spec);
@@ -72,7 +72,7 @@ public final class CatalogDecisions {
                 && declaration(next).equals(declaration(state.settings()));
         var isEmpty = next.roles().isEmpty()
                 && next.databases().isEmpty()
-                && next.inside().privileges().isEmpty();
+                && next.databaseSettings().privileges().isEmpty();
         if (drops.isEmpty() && open(state).isEmpty() && (isInPlace || isEmpty)) {
             return Optional.empty();
         }
@@ -112,8 +112,8 @@ public final class CatalogDecisions {
         return List.of(
                 settings.allRoles(),
                 settings.databases(),
-                settings.inside().privileges(),
-                settings.around().pooler());
+                settings.databaseSettings().privileges(),
+                settings.sidecars().pooler());
     }
 
     private static Instant generation(ClusterState state, Instant now) {

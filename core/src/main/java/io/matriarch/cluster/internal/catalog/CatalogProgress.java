@@ -2,7 +2,7 @@ package io.matriarch.cluster.internal.catalog;
 
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
@@ -31,9 +31,9 @@ public final class CatalogProgress {
     private CatalogProgress() {}
 
     /** What follows from the report of a healthy primary. */
-    public static List<ClusterEvent> events(ClusterState state, Observations seen, Instant now) {
+    public static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
         var leader = state.leader().orElseThrow();
-        var report = report(seen, leader);
+        var report = report(observations, leader);
         var catalog = CatalogState.of(state);
         var events = new ArrayList<ClusterEvent>();
         catalog.order()
@@ -50,7 +50,7 @@ public final class CatalogProgress {
     }
 
     /** The message for the primary, until it reports that it has the open generation. */
-    public static Optional<ToAgent.ChangeCatalog> message(ClusterState state, Observations seen, Instant now) {
+    public static Optional<ToAgent.ChangeCatalog> message(ClusterState state, Observations observations, Instant now) {
         var open = CatalogState.of(state).order();
         if (open.isEmpty()
                 || state.lifecycle() != Lifecycle.MANAGED
@@ -63,17 +63,17 @@ public final class CatalogProgress {
         }
         return state.leader()
                 .filter(leader ->
-                        server(seen, leader).filter(PostgresReport::isWritable).isPresent())
-                .filter(leader -> !hasLaterEpoch(state, seen, leader))
-                .filter(leader -> progress(report(seen, leader), open.get()).isEmpty())
+                        server(observations, leader).filter(PostgresReport::isWritable).isPresent())
+                .filter(leader -> !hasLaterEpoch(state, observations, leader))
+                .filter(leader -> progress(report(observations, leader), open.get()).isEmpty())
                 .map(leader -> new ToAgent.ChangeCatalog(
-                        open.get(), state.settingsOf(leader.instance()).contentsMark()));
+                        open.get(), state.settingsOf(leader.instance()).databaseObjectsDigest()));
     }
 
     /** The journal is older than the cluster then, and the generation may have ended since. */
-    private static boolean hasLaterEpoch(ClusterState state, Observations seen, Leadership leader) {
-        return seen.node(leader.instance())
-                .word()
+    private static boolean hasLaterEpoch(ClusterState state, Observations observations, Leadership leader) {
+        return observations.node(leader.instance())
+                .currentReport()
                 .filter(report -> state.epoch().isBefore(report.accepted()))
                 .isPresent();
     }
@@ -97,7 +97,7 @@ public final class CatalogProgress {
     }
 
     private static Optional<String> obstacle(ClusterState state, CatalogOrder order, Instant now) {
-        if (state.settings().inside().upstream().isPresent()) {
+        if (state.settings().databaseSettings().upstream().isPresent()) {
             return Optional.of("the cluster has become a standby cluster");
         }
         return state.leader().flatMap(leader -> {
@@ -120,15 +120,15 @@ public final class CatalogProgress {
         return report.progress().filter(progress -> progress.rest().continues(order));
     }
 
-    private static CatalogReport report(Observations seen, Leadership leader) {
-        return server(seen, leader)
+    private static CatalogReport report(Observations observations, Leadership leader) {
+        return server(observations, leader)
                 .flatMap(PostgresReport::parameters)
                 .flatMap(ParameterReport::contents)
-                .flatMap(ContentsReport::catalog)
+                .flatMap(DatabaseObjectsReport::catalog)
                 .orElse(CatalogReport.NONE);
     }
 
-    private static Optional<PostgresReport> server(Observations seen, Leadership leader) {
-        return seen.node(leader.instance()).word().map(AgentReport::postgres);
+    private static Optional<PostgresReport> server(Observations observations, Leadership leader) {
+        return observations.node(leader.instance()).currentReport().map(AgentReport::postgres);
     }
 }

@@ -29,13 +29,13 @@ public final class ClockWatch {
     /** @param gap how far the wall clock is ahead of the actor's */
     public Optional<ClockCorrected> correction(DecisionContext context, Duration gap) {
         var state = context.state();
-        var primary = state.leader().flatMap(leader -> HostAge.of(context.seen().node(leader.instance())));
+        var primary = state.leader().flatMap(leader -> HostAge.of(context.observations().node(leader.instance())));
         if (primary.filter(host -> host.agreesAfter(Duration.ZERO)).isPresent()) {
             lastTrueTimeline = timeline(state);
         }
         if (gap.abs().compareTo(NOTICEABLE) < 0
                 || isBusy(state)
-                || (primary.isEmpty() && !context.hasLasted(context.seen().startedAt(), FIRST_REPORT))) {
+                || (primary.isEmpty() && !context.hasLasted(context.observations().startedAt(), FIRST_REPORT))) {
             return Optional.empty();
         }
         return Optional.of(new ClockCorrected(
@@ -51,7 +51,7 @@ public final class ClockWatch {
 
     /** The events of one outage are compared with each other, and a change of the catalog is identified by its time. */
     private static boolean isBusy(ClusterState state) {
-        return !ClusterCondition.isCalm(state)
+        return !ClusterCondition.hasStablePrimary(state)
                 || state.leader().flatMap(Leadership::unfinished).isPresent()
                 || state.handover().isPresent()
                 || state.etcdMove().isPresent()

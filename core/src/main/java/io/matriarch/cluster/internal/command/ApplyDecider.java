@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides {@code apply} and the addition of an instance. */
-public record ApplyDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+public record ApplyDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
 
     public Decision register(ClusterSpec spec) {
         var events = new ArrayList<ClusterEvent>();
@@ -48,7 +48,7 @@ public record ApplyDecider(ClusterState state, Observations seen, Instant now, I
             var known = state.instance(declared.id());
             if (known.isPresent()) {
                 contradiction(known.get(), declared).ifPresent(contradictions::add);
-                var next = known.get().spec().usedAs(declared);
+                var next = known.get().spec().redeclaredAs(declared);
                 if (!next.equals(known.get().spec())) {
                     events.add(new InstanceRedeclared(next, now));
                 }
@@ -58,18 +58,18 @@ public record ApplyDecider(ClusterState state, Observations seen, Instant now, I
             }
         }
         var settings = SitePair.inForce(state, spec.settings())
-                .asDated(state.settings(), now)
+                .keepingDatesOf(state.settings(), now)
                 .datedAt(now);
         if (!settings.equals(state.settings())) {
             events.add(new ClusterReconfigured(settings, now));
         }
-        if (settings.inside().upstream().isPresent()
+        if (settings.databaseSettings().upstream().isPresent()
                 && !state.isStandby()
                 && (state.leader().isPresent() || state.change().isPresent())) {
             contradictions.add(
                     "%1$s has data of its own, so it cannot become a standby cluster of %2$s; take pg_upstream out of the inventory. To replace its data by a copy of %2$s, and lose every row that only %1$s has, run `matriarch remove %1$s --delete-data` first"
                             .formatted(
-                                    state.name(), settings.inside().upstream().get()));
+                                    state.name(), settings.databaseSettings().upstream().get()));
         }
         if (!contradictions.isEmpty()) {
             return new Decision.Refused(new Refusal.Contradiction(contradictions));
@@ -80,10 +80,10 @@ public record ApplyDecider(ClusterState state, Observations seen, Instant now, I
         }
         CatalogDecisions.onApply(state, settings, spec, now).ifPresent(events::add);
         spec.etcdDestination()
-                .ifPresent(to -> events.add(EtcdMoveOperation.start(new DecisionContext(state, seen, now, ids), to)));
+                .ifPresent(to -> events.add(EtcdMoveOperation.start(new DecisionContext(state, observations, now, ids), to)));
         var rollout = rollout(after(events), events);
         var next = after(events);
-        var promotion = Promotion.event(next, seen, now, ids).filter(_ -> !JournalGap.exists(state, seen));
+        var promotion = Promotion.event(next, observations, now, ids).filter(_ -> !JournalGap.exists(state, observations));
         promotion.ifPresent(events::add);
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
     }
@@ -115,10 +115,10 @@ public record ApplyDecider(ClusterState state, Observations seen, Instant now, I
 
     private boolean isAnythingLeftToRollOut() {
         return state.instances().keySet().stream()
-                .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::parameters).stream())
-                .anyMatch(parameters -> parameters.waits()
+                .flatMap(id -> observations.node(id).postgres().flatMap(PostgresReport::parameters).stream())
+                .anyMatch(parameters -> parameters.awaitsRestart()
                         || !parameters.refused().isEmpty()
-                        || RolloutProgress.awaitsLowerValue(state, seen, parameters));
+                        || RolloutProgress.awaitsLowerValue(state, observations, parameters));
     }
 
     private Optional<String> contradiction(InstanceState known, InstanceSpec declared) {
@@ -126,7 +126,7 @@ public record ApplyDecider(ClusterState state, Observations seen, Instant now, I
             return Optional.of("%s runs on %s but the inventory declares it on %s; remove it and add it again"
                     .formatted(declared.id(), known.spec().address(), declared.address()));
         }
-        return state.isLedBy(declared.id()) && !declared.role().mayLead()
+        return state.isLedBy(declared.id()) && !declared.role().mayBePromoted()
                 ? Optional.of(
                         "%s is the leader and cannot be declared %s, a role that is never promoted; switch over first"
                                 .formatted(declared.id(), declared.role()))

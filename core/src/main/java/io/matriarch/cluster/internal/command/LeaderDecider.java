@@ -4,7 +4,7 @@ import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.NeededStandbys;
 import io.matriarch.cluster.internal.common.PrimaryLease;
-import io.matriarch.cluster.internal.journal.AdoptionProgress;
+import io.matriarch.cluster.internal.journal.JournalRecovery;
 import io.matriarch.cluster.internal.journal.EarlierData;
 import io.matriarch.failover.CandidateRanking;
 import io.matriarch.failover.FailoverDecision;
@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides the switchovers and failovers that an operator requests. */
-public record LeaderDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+public record LeaderDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
 
     /** How far behind the candidate of a switchover may be: what is shipped within the shutdown. */
     private static final long SWITCHOVER_LAG_BYTES = 16L << 20;
@@ -42,13 +42,13 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
             return new Decision.Refused(refusal.get());
         }
         var leader = state.leader().orElseThrow();
-        if (!isWell(leader)) {
+        if (!isHealthy(leader)) {
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
                     "its leader %s is unhealthy; use `matriarch failover` instead".formatted(leader.instance())));
         }
         if (!state.isStandby()
-                && !new PrimaryLease(new DecisionContext(state, seen, now, ids), leader.instance()).isRenewed()) {
+                && !new PrimaryLease(new DecisionContext(state, observations, now, ids), leader.instance()).isRenewed()) {
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
                     "its primary %s cannot renew its lease, so it could be stopped before its last WAL is shipped; restore its connection to etcd"
@@ -57,7 +57,7 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
         var ranking = rank(leader, SWITCHOVER_LAG_BYTES, true);
         var chosen = choose(ranking, command.candidate());
         var slots = chosen.or(command::candidate)
-                .flatMap(candidate -> SlotReadiness.objection(state, seen, leader.instance(), candidate));
+                .flatMap(candidate -> SlotReadiness.objection(state, observations, leader.instance(), candidate));
         if (slots.isPresent()) {
             return new Decision.Refused(slots.get());
         }
@@ -68,14 +68,14 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
         if (state.isStandby()) {
             return new Decision.Accepted(
                     Optional.of(operation),
-                    List.of(new FailoverDecision(state, seen, now)
+                    List.of(new FailoverDecision(state, observations, now)
                             .standbyLeaderSwitchover(operation, chosen.get(), ranking)));
         }
         return new Decision.Accepted(
                 Optional.of(operation),
                 List.of(new SwitchoverStarted(
                         operation,
-                        seen.nextAfter(state.epoch()),
+                        observations.nextAfter(state.epoch()),
                         leader.instance(),
                         chosen.get(),
                         ranking.choosing(chosen.get()),
@@ -86,25 +86,25 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
         if (state.leader().isEmpty()) {
             return Optional.of(new Refusal.NotReady(state.name(), "it has no leader yet"));
         }
-        if (seen.key() instanceof LeaderKey.Unknown(var why)) {
+        if (observations.key() instanceof LeaderKey.Unknown(var why)) {
             return Optional.of(new Refusal.NotReady(
                     state.name(), "etcd is unreachable, so no instance can acquire the leader key: " + why));
         }
         return candidate.filter(state::isLedBy).map(Refusal.AlreadyLeads::new);
     }
 
-    private boolean isWell(Leadership leader) {
-        return seen.node(leader.instance()).isAttached()
-                && LeaderCondition.of(state, leader, seen, timings(), now) instanceof LeaderCondition.Well;
+    private boolean isHealthy(Leadership leader) {
+        return observations.node(leader.instance()).isAttached()
+                && LeaderCondition.of(state, leader, observations, timings(), now) instanceof LeaderCondition.Healthy;
     }
 
     public Decision failover(ClusterCommand.Failover command) {
         if (command.force() && EarlierData.concerns(state)) {
-            return AdoptionProgress.force(new DecisionContext(state, seen, now, ids), command);
+            return JournalRecovery.force(new DecisionContext(state, observations, now, ids), command);
         }
         var readable = command.candidate()
                 .filter(id -> command.force() && state.isLedBy(id) && !state.isStandby())
-                .flatMap(id -> seen.node(id).storage().damage())
+                .flatMap(id -> observations.node(id).storage().damage())
                 .flatMap(WalDamage::readable);
         var refusal = refusalOfChange(command.candidate().filter(_ -> readable.isEmpty()));
         if (refusal.isPresent()) {
@@ -112,18 +112,18 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
         }
         var leader = state.leader().orElseThrow();
         if (readable.isPresent()) {
-            var forced = new FailoverDecision(state, seen, now)
+            var forced = new FailoverDecision(state, observations, now)
                     .forcedOnDamagedLeader(ids.next(), leader, readable.get(), evidenceOf(leader, command));
             return new Decision.Accepted(Optional.of(forced.operation()), List.of(forced));
         }
         if (state.isQuorum() && !(command.force() && mayOnlyBeForced(leader, command))) {
-            return revocation(leader, command);
+            return quorumFailover(leader, command);
         }
-        var unfenced = FailoverPolicy.signsOfLife(state, leader, seen, now);
+        var unfenced = FailoverPolicy.signsOfLife(state, leader, observations, now);
         if (unfenced.isPresent()) {
             return new Decision.Refused(new Refusal.Unfenced(leader.instance(), unfenced.get()));
         }
-        var unbounded = LossBound.objection(state, leader, seen).filter(_ -> !command.force());
+        var unbounded = LossBound.objection(state, leader, observations).filter(_ -> !command.force());
         if (unbounded.isPresent()) {
             return new Decision.Refused(new Refusal.NoCandidate(List.of(unbounded.get())));
         }
@@ -136,7 +136,7 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
         var operation = ids.next();
         return new Decision.Accepted(
                 Optional.of(operation),
-                List.of(new FailoverDecision(state, seen, now)
+                List.of(new FailoverDecision(state, observations, now)
                         .manual(operation, chosen.get(), ranking, reasonOf(command), evidenceOf(leader, command))));
     }
 
@@ -146,23 +146,23 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
      */
     private boolean mayOnlyBeForced(Leadership leader, ClusterCommand.Failover command) {
         return command.candidate().isPresent()
-                || FailoverPolicy.revocable(state, leader, seen, now).isEmpty();
+                || FailoverPolicy.detachable(state, leader, observations, now).isEmpty();
     }
 
     /** In quorum mode the most advanced detached standby is promoted, which is known only after they have detached. */
-    private Decision revocation(Leadership leader, ClusterCommand.Failover command) {
-        var standbys = FailoverPolicy.revocable(state, leader, seen, now);
+    private Decision quorumFailover(Leadership leader, ClusterCommand.Failover command) {
+        var standbys = FailoverPolicy.detachable(state, leader, observations, now);
         var refusal = command.candidate().flatMap(candidate -> refusalOfCandidate(leader, candidate));
         if (refusal.isPresent() || standbys.isEmpty()) {
             return new Decision.Refused(refusal.orElseGet(
-                    () -> new Refusal.NoCandidate(List.of(FailoverPolicy.pledgeArithmetic(state, leader, seen, now)))));
+                    () -> new Refusal.NoCandidate(List.of(FailoverPolicy.quorumExplanation(state, leader, observations, now)))));
         }
         var operation = ids.next();
         return new Decision.Accepted(
                 Optional.of(operation),
                 List.of(new RevocationStarted(
                         operation,
-                        seen.nextAfter(state.epoch()),
+                        observations.nextAfter(state.epoch()),
                         leader.instance(),
                         standbys.get().record(),
                         standbys.get().revision(),
@@ -183,7 +183,7 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
         if (!ranking.isEligible(candidate)) {
             return Optional.of(noCandidate(ranking, Optional.of(candidate)));
         }
-        var received = seen.node(candidate).position().orElse(Lsn.ZERO);
+        var received = observations.node(candidate).position().orElse(Lsn.ZERO);
         return ranking.verdicts().stream()
                 .filter(other -> other.received()
                         .filter(position -> !received.isAtLeast(position))
@@ -203,7 +203,7 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
                 && !command.force()
                 && state.leader()
                         .filter(leader -> command.candidate().isPresent()
-                                || FailoverPolicy.revocable(state, leader, seen, now)
+                                || FailoverPolicy.detachable(state, leader, observations, now)
                                         .isEmpty())
                         .isPresent();
     }
@@ -213,17 +213,17 @@ public record LeaderDecider(ClusterState state, Observations seen, Instant now, 
     }
 
     private List<Evidence> evidenceOf(Leadership leader, ClusterCommand.Failover command) {
-        var condition = LeaderCondition.of(state, leader, seen, timings(), now);
-        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, seen, now));
+        var condition = LeaderCondition.of(state, leader, observations, timings(), now);
+        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, observations, now));
         evidence.add(new Evidence.OrderedByOperator(command.force(), now));
         return evidence;
     }
 
     private CandidateRanking rank(Leadership leader, long mayLackBytes, boolean planned) {
         var recently = now.minus(timings().silence());
-        var end = FailoverPolicy.lastKnownEnd(state, seen);
+        var end = FailoverPolicy.lastKnownEnd(state, observations);
         return CandidateRanking.of(
-                state, leader, seen, new CandidateRanking.Bar(recently, end, mayLackBytes, false, planned));
+                state, leader, observations, new CandidateRanking.Requirements(recently, end, mayLackBytes, false, planned));
     }
 
     private static Optional<InstanceId> choose(CandidateRanking ranking, Optional<InstanceId> wanted) {

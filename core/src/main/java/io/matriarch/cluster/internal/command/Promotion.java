@@ -25,26 +25,26 @@ import java.util.Optional;
  */
 public final class Promotion {
     /** The longest attempt, in promotion timeouts. */
-    private static final int LONGEST_TURN = 30;
+    private static final int LONGEST_ATTEMPT = 30;
 
     private Promotion() {}
 
     public static Optional<PromotionStarted> event(
-            ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        var isWanted = state.isStandby() && state.settings().inside().upstream().isEmpty();
-        if (!isWanted || state.change().isPresent() || seen.key() instanceof LeaderKey.Unknown) {
+            ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+        var isWanted = state.isStandby() && state.settings().databaseSettings().upstream().isEmpty();
+        if (!isWanted || state.change().isPresent() || observations.key() instanceof LeaderKey.Unknown) {
             return Optional.empty();
         }
         return state.leader().flatMap(leader -> {
-            var isHealthy = seen.node(leader.instance()).isAttached()
-                    && LeaderCondition.of(state, leader, seen, Timings.of(state.settings()), now)
-                            instanceof LeaderCondition.Well;
-            var member = isLost(state, seen, leader.instance(), now)
-                    ? substitute(state, seen, leader.instance(), now)
+            var isHealthy = observations.node(leader.instance()).isAttached()
+                    && LeaderCondition.of(state, leader, observations, Timings.of(state.settings()), now)
+                            instanceof LeaderCondition.Healthy;
+            var member = isLost(state, observations, leader.instance(), now)
+                    ? substitute(state, observations, leader.instance(), now)
                     : Optional.of(leader.instance()).filter(_ -> isHealthy);
             return member.map(chosen -> new PromotionStarted(
                     ids.next(),
-                    seen.nextAfter(state.epoch()),
+                    observations.nextAfter(state.epoch()),
                     chosen,
                     state.upstream().orElseThrow(),
                     "pg_upstream was removed from the inventory"
@@ -59,22 +59,22 @@ public final class Promotion {
      *
      * @param failure why that one has failed
      */
-    public static Optional<PromotionStarted> again(
+    public static Optional<PromotionStarted> retry(
             ClusterState state,
-            Observations seen,
+            Observations observations,
             LeadershipChange.Failover change,
             Optional<String> failure,
             Instant now) {
         if (change.upstream().isEmpty()) {
             return Optional.empty();
         }
-        var why = isLost(state, seen, change.to(), now)
+        var why = isLost(state, observations, change.to(), now)
                 ? Optional.of("%s is unreachable and has not been promoted".formatted(change.to()))
-                : failure.filter(_ -> outlastsItsTimeout(state, seen, change) && hasHadItsTurn(state, change, now));
-        return why.flatMap(reason -> substitute(state, seen, change.to(), change.startedAt())
+                : failure.filter(_ -> outlastsItsTimeout(state, observations, change) && hasAttemptExpired(state, change, now));
+        return why.flatMap(reason -> substitute(state, observations, change.to(), change.startedAt())
                 .map(chosen -> new PromotionStarted(
                         change.operation(),
-                        seen.nextAfter(state.epoch()),
+                        observations.nextAfter(state.epoch()),
                         chosen,
                         change.upstream().get(),
                         reason,
@@ -82,50 +82,50 @@ public final class Promotion {
     }
 
     /** Each attempt spends an epoch and a timeline number, so each lasts longer than the one before. */
-    private static boolean hasHadItsTurn(ClusterState state, LeadershipChange.Failover change, Instant now) {
+    private static boolean hasAttemptExpired(ClusterState state, LeadershipChange.Failover change, Instant now) {
         var attempts =
                 change.epoch().value() - state.leader().orElseThrow().epoch().value();
         return !now.isBefore(change.startedAt()
-                .plus(Timings.of(state.settings()).promotion().multipliedBy(Math.min(attempts, LONGEST_TURN))));
+                .plus(Timings.of(state.settings()).promotion().multipliedBy(Math.min(attempts, LONGEST_ATTEMPT))));
     }
 
     /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
-    public static boolean outlastsItsTimeout(ClusterState state, Observations seen, LeadershipChange.Failover change) {
+    public static boolean outlastsItsTimeout(ClusterState state, Observations observations, LeadershipChange.Failover change) {
         return change.upstream().isPresent()
                 && state.leader()
-                        .filter(leader -> !hasBegun(leader, seen)
-                                && !seen.node(leader.instance()).isAttached())
+                        .filter(leader -> !hasBegun(leader, observations)
+                                && !observations.node(leader.instance()).isAttached())
                         .isPresent();
     }
 
-    private static boolean isLost(ClusterState state, Observations seen, InstanceId member, Instant now) {
+    private static boolean isLost(ClusterState state, Observations observations, InstanceId member, Instant now) {
         var timings = Timings.of(state.settings());
-        var node = seen.node(member);
+        var node = observations.node(member);
         return !node.isAttached()
                 && !now.isBefore(node.contact().since().plus(timings.silence()))
-                && !now.isBefore(seen.startedAt().plus(timings.promotion()));
+                && !now.isBefore(observations.startedAt().plus(timings.promotion()));
     }
 
     /** A better member that has returned since {@code wanted} is tried, or else the next in the order of their WAL, while etcd shows that no promotion has begun. */
     private static Optional<InstanceId> substitute(
-            ClusterState state, Observations seen, InstanceId wanted, Instant triedSince) {
+            ClusterState state, Observations observations, InstanceId wanted, Instant triedSince) {
         var leader = state.leader().orElseThrow();
-        if (state.paused() || seen.key() instanceof LeaderKey.Unknown || hasBegun(leader, seen)) {
+        if (state.paused() || observations.key() instanceof LeaderKey.Unknown || hasBegun(leader, observations)) {
             return Optional.empty();
         }
-        var bar = new CandidateRanking.Bar(
-                seen.node(wanted).contact().since(),
-                FailoverPolicy.lastKnownEnd(state, seen),
+        var bar = new CandidateRanking.Requirements(
+                observations.node(wanted).contact().since(),
+                FailoverPolicy.lastKnownEnd(state, observations),
                 Long.MAX_VALUE,
                 false,
                 false);
-        var order = bestFirst(CandidateRanking.of(state, leader, seen, bar));
+        var order = bestFirst(CandidateRanking.of(state, leader, observations, bar));
         return order.isEmpty()
                 ? Optional.empty()
                 : order.stream()
                         .takeWhile(id -> !id.equals(wanted))
                         .filter(id -> order.contains(wanted)
-                                && seen.node(id).contact().since().isAfter(triedSince))
+                                && observations.node(id).contact().since().isAfter(triedSince))
                         .findFirst()
                         .or(() -> Optional.of(order.get((order.indexOf(wanted) + 1) % order.size())))
                         .filter(next -> !next.equals(wanted));
@@ -143,8 +143,8 @@ public final class Promotion {
         return order;
     }
 
-    private static boolean hasBegun(Leadership leader, Observations seen) {
-        return leader.epoch().isBefore(seen.recordedEpoch());
+    private static boolean hasBegun(Leadership leader, Observations observations) {
+        return leader.epoch().isBefore(observations.recordedEpoch());
     }
 
     /** The standby leader's epoch, where {@code change} promotes another member in its place. */
@@ -156,10 +156,10 @@ public final class Promotion {
     }
 
     /** Why a substitute will never get the leader key. */
-    public static Optional<String> overtaken(ClusterState state, Observations seen, LeadershipChange.Failover change) {
+    public static Optional<String> overtaken(ClusterState state, Observations observations, LeadershipChange.Failover change) {
         return replacedEpoch(state, change)
-                .filter(standby -> standby.isBefore(seen.recordedEpoch())
-                        && seen.recordedEpoch().isBefore(change.epoch()))
-                .map(_ -> "the promotion of another member has begun in epoch " + seen.recordedEpoch());
+                .filter(standby -> standby.isBefore(observations.recordedEpoch())
+                        && observations.recordedEpoch().isBefore(change.epoch()))
+                .map(_ -> "the promotion of another member has begun in epoch " + observations.recordedEpoch());
     }
 }

@@ -15,13 +15,13 @@ final class SlotReadiness {
     private SlotReadiness() {}
 
     /** Empty also for an instance that is no candidate for other reasons; one that restarts to load a slot still is. */
-    static Optional<Refusal> objection(ClusterState state, Observations seen, InstanceId leader, InstanceId candidate) {
-        var eligible = seen.node(candidate).isAttached()
+    static Optional<Refusal> objection(ClusterState state, Observations observations, InstanceId leader, InstanceId candidate) {
+        var eligible = observations.node(candidate).isAttached()
                 && state.instance(candidate)
                         .filter(instance -> instance.membership() == Membership.JOINED
-                                && instance.spec().mayLead())
+                                && instance.spec().mayBePromoted())
                         .isPresent();
-        var lacking = slots(seen, candidate).lacking(slots(seen, leader));
+        var lacking = slots(observations, candidate).lacking(slots(observations, leader));
         if (!eligible || lacking.isEmpty()) {
             return Optional.empty();
         }
@@ -32,7 +32,7 @@ final class SlotReadiness {
                 Optional.of(Refusal.NotReady.SLOTS_NOT_READY)));
     }
 
-    private static SlotReport slots(Observations seen, InstanceId instance) {
-        return seen.node(instance).postgres().map(PostgresReport::userSlots).orElse(SlotReport.NONE);
+    private static SlotReport slots(Observations observations, InstanceId instance) {
+        return observations.node(instance).postgres().map(PostgresReport::userSlots).orElse(SlotReport.NONE);
     }
 }

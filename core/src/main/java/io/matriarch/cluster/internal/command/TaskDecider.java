@@ -13,7 +13,7 @@ import io.matriarch.protocol.event.TaskKind;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.spec.BackupType;
 import java.time.Instant;
 import java.util.List;
@@ -22,14 +22,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Decides removals, restarts, reinits, backups and restores. */
-public record TaskDecider(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+public record TaskDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
 
     public Decision removeInstance(ClusterCommand.RemoveInstance command) {
         if (state.isLedBy(command.instance())) {
             return new Decision.Refused(new Refusal.LeadsTheCluster(command.instance()));
         }
 
-        if (command.deleteData() && !seen.node(command.instance()).isAttached()) {
+        if (command.deleteData() && !observations.node(command.instance()).isAttached()) {
 
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
@@ -64,7 +64,7 @@ public record TaskDecider(ClusterState state, Observations seen, Instant now, Id
                     "it is a standby cluster of %s; take backups on the upstream"
                             .formatted(state.upstream().get())));
         }
-        if (state.settings().around().backups().isEmpty()) {
+        if (state.settings().sidecars().backups().isEmpty()) {
             return new Decision.Refused(declaresNoBackups());
         }
         return state.leader()
@@ -84,7 +84,7 @@ public record TaskDecider(ClusterState state, Observations seen, Instant now, Id
                     "it is a standby cluster of %s; restore the upstream instead"
                             .formatted(state.upstream().get())));
         }
-        if (state.settings().around().backups().isEmpty()) {
+        if (state.settings().sidecars().backups().isEmpty()) {
             return new Decision.Refused(declaresNoBackups());
         }
         var where = command.instance().or(this::whereBackupsAre);
@@ -93,12 +93,12 @@ public record TaskDecider(ClusterState state, Observations seen, Instant now, Id
         }
         var id = where.get();
         var role = state.instance(id).map(instance -> instance.spec().role());
-        if (role.isPresent() && !role.get().mayLead()) {
+        if (role.isPresent() && !role.get().mayBePromoted()) {
             return new Decision.Refused(new Refusal.NoCandidate(
                     List.of("%s is declared %s, and the instance that runs a restore must be eligible for promotion"
                             .formatted(id, role.get()))));
         }
-        var differences = Standing.of(state, id).differences();
+        var differences = HostEligibility.of(state, id).differences();
         if (command.instance().isEmpty() && !differences.isEmpty()) {
             return new Decision.Refused(new Refusal.NoCandidate(List.of(id + " " + differences.getFirst())));
         }
@@ -111,10 +111,10 @@ public record TaskDecider(ClusterState state, Observations seen, Instant now, Id
         var leader = state.leader().map(Leadership::instance);
         return Stream.concat(leader.stream(), state.instances().keySet().stream())
                 .filter(id -> state.instance(id)
-                        .filter(instance -> instance.spec().role().mayLead())
+                        .filter(instance -> instance.spec().role().mayBePromoted())
                         .isPresent())
-                .filter(id -> seen.node(id)
-                        .word()
+                .filter(id -> observations.node(id)
+                        .currentReport()
                         .flatMap(AgentReport::archive)
                         .filter(archive -> !archive.backups().isEmpty())
                         .isPresent())
@@ -123,7 +123,7 @@ public record TaskDecider(ClusterState state, Observations seen, Instant now, Id
     }
 
     public Decision reinit(InstanceId id) {
-        var keepsWal = state.isStandby() && seen.node(id).storage().kept().isPresent();
+        var keepsWal = state.isStandby() && observations.node(id).storage().kept().isPresent();
         return state.isLedBy(id) && !keepsWal
                 ? new Decision.Refused(new Refusal.LeadsTheCluster(id))
                 : startTask(id, TaskKind.REINIT);

@@ -23,17 +23,17 @@ public final class ClusterCondition {
     private ClusterCondition() {}
 
     /** Whether no operation is running, and every instance is healthy by its last report. */
-    public static boolean isAllWell(ClusterState state, Observations seen) {
-        if (!isCalm(state)
+    public static boolean isAllHealthy(ClusterState state, Observations observations) {
+        if (!hasStablePrimary(state)
                 || state.rollout().isPresent()
                 || state.rotation().flatMap(PasswordRotation::running).isPresent()) {
             return false;
         }
         for (var instance : state.instances().values()) {
-            var well = state.isLedBy(instance.id())
-                    ? isWellLed(state, seen.node(instance.id()))
-                    : instance.membership() == Membership.JOINED && StandbyCondition.isInPlace(state, seen, instance);
-            if (!well
+            var healthy = state.isLedBy(instance.id())
+                    ? isHealthyPrimary(state, observations.node(instance.id()))
+                    : instance.membership() == Membership.JOINED && StandbyCondition.isAsDeclared(state, observations, instance);
+            if (!healthy
                     || instance.task().isPresent()
                     || instance.hostOrNone().phase().isOutOfService()) {
                 return false;
@@ -43,7 +43,7 @@ public final class ClusterCondition {
     }
 
     /** Whether it has an unsuspected primary, and no change of primary, site switch or offline upgrade is running. */
-    public static boolean isCalm(ClusterState state) {
+    public static boolean hasStablePrimary(ClusterState state) {
         return state.lifecycle() == Lifecycle.MANAGED
                 && !state.isOutdated()
                 && !state.isOfflineForUpgrade()
@@ -53,10 +53,10 @@ public final class ClusterCondition {
                 && state.suspicion().isEmpty();
     }
 
-    private static boolean isWellLed(ClusterState state, NodeView leader) {
-        return leader.word()
+    private static boolean isHealthyPrimary(ClusterState state, NodeView leader) {
+        return leader.currentReport()
                 .filter(report ->
-                        LeaderCondition.leads(state, report) && report.ailment().isEmpty())
+                        LeaderCondition.serves(state, report) && report.ailment().isEmpty())
                 .isPresent();
     }
 
@@ -75,11 +75,11 @@ public final class ClusterCondition {
     }
 
     /** The backup repositories, by the instance that reports them. */
-    public static SortedMap<InstanceId, ArchiveReport> archives(ClusterState state, Observations seen) {
+    public static SortedMap<InstanceId, ArchiveReport> archives(ClusterState state, Observations observations) {
         var archives = new TreeMap<InstanceId, ArchiveReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> seen.node(id)
+                .forEach(id -> observations.node(id)
                         .report()
                         .flatMap(AgentReport::archive)
                         .ifPresent(archive -> archives.put(id, archive)));

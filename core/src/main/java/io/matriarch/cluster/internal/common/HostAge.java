@@ -16,7 +16,7 @@ public record HostAge(Duration clockAhead, long oldestId) {
     private static final Duration TOLERANCE = Duration.ofSeconds(5);
 
     public static Optional<HostAge> of(NodeView node) {
-        return node.word()
+        return node.currentReport()
                 .flatMap(report -> report.postgres().supplies().age())
                 .flatMap(age -> node.reportedAt()
                         .map(at -> new HostAge(

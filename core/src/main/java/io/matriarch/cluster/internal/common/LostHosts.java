@@ -19,7 +19,7 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class LostHosts {
     private LostHosts() {}
 
     /** The operator's statement, for the journal. */
-    public static String word(DecisionContext context) {
+    public static String operatorStatement(DecisionContext context) {
         var lost = unreachable(context);
         return lost.isEmpty() ? "an operator forced it" : "an operator states that these hosts are off: " + lost;
     }
@@ -50,7 +50,7 @@ public final class LostHosts {
     }
 
     private static String unreachable(DecisionContext context) {
-        return MemberNames.names(context.members(id -> !context.seen().node(id).isAttached()));
+        return MemberNames.names(context.members(id -> !context.observations().node(id).isAttached()));
     }
 
     /** The members that stream, or will without a command. */
@@ -64,7 +64,7 @@ public final class LostHosts {
 
     private static boolean hangsInShutdown(DecisionContext context, MajorUpgrade upgrade, InstanceId id) {
         return context.hasLasted(upgrade.since(), UPGRADE_START_TIMEOUT)
-                && !isAtRest(context.seen().node(id));
+                && !isStoppedWithoutKey(context.observations().node(id));
     }
 
     /** The synchronous set of {@code primary}; empty in async mode, and if none of {@code members} may acknowledge. */
@@ -72,8 +72,8 @@ public final class LostHosts {
         var standbys = members.stream()
                 .filter(id -> state.isQuorum()
                         && !id.equals(primary)
-                        && state.instance(id).orElseThrow().spec().mayAcknowledge())
-                .filter(id -> Relays.of(state, id)
+                        && state.instance(id).orElseThrow().spec().mayBeSynchronous())
+                .filter(id -> CascadingReplication.upstreamOf(state, id)
                         .filter(relay -> !relay.id().equals(primary) && members.contains(relay.id()))
                         .isEmpty())
                 .toList();
@@ -85,17 +85,17 @@ public final class LostHosts {
      * those.
      */
     public static boolean isPrimarySilent(DecisionContext context) {
-        var seen = context.seen();
+        var observations = context.observations();
         var primary = context.state()
                 .leader()
                 .flatMap(leader -> context.state().instance(leader.instance()))
                 .orElseThrow();
-        return seen.node(primary.id()).contact() instanceof Contact.Detached detached
+        return observations.node(primary.id()).contact() instanceof Contact.Detached detached
                 && !detached.hostAnswers()
-                && seen.key() instanceof LeaderKey.Absent
-                && context.members(id -> seen.node(id).isAttached()
-                                && seen.node(id)
-                                        .hears(
+                && observations.key() instanceof LeaderKey.Absent
+                && context.members(id -> observations.node(id).isAttached()
+                                && observations.node(id)
+                                        .receivesFrom(
                                                 primary.spec().address(),
                                                 context.timings().standbySilence()))
                         .isEmpty();
@@ -104,15 +104,15 @@ public final class LostHosts {
     /** Promotes the most advanced standby that answers. */
     public static Optional<Ending> forcedFailover(DecisionContext context) {
         var state = context.state();
-        var seen = context.seen();
+        var observations = context.observations();
         var now = context.now();
-        var bar = new CandidateRanking.Bar(
+        var bar = new CandidateRanking.Requirements(
                 now.minus(context.timings().tolerance()),
-                FailoverPolicy.lastKnownEnd(state, seen),
+                FailoverPolicy.lastKnownEnd(state, observations),
                 Long.MAX_VALUE,
                 false,
                 false);
-        var running = CandidateRanking.of(state, state.leader().orElseThrow(), seen, bar);
+        var running = CandidateRanking.of(state, state.leader().orElseThrow(), observations, bar);
         var ranking = running.best().isPresent()
                 ? running
                 : new CandidateRanking(
@@ -122,11 +122,11 @@ public final class LostHosts {
                         running.lastResorts());
         return ranking.best().filter(_ -> isPrimarySilent(context)).map(best -> {
             var reachable = available(context).stream()
-                    .filter(id -> seen.node(id).isAttached())
+                    .filter(id -> observations.node(id).isAttached())
                     .toList();
             var standbys = synchronousAmong(state, best.instance(), reachable);
-            var started = new FailoverDecision(state, seen, now)
-                    .unfenced(context.ids().next(), ranking, standbys, word(context));
+            var started = new FailoverDecision(state, observations, now)
+                    .unfenced(context.ids().next(), ranking, standbys, operatorStatement(context));
             return Ending.through(
                     started.operation(),
                     List.of(started),
@@ -139,9 +139,9 @@ public final class LostHosts {
     private static CandidateVerdict admittingStopped(DecisionContext context, CandidateVerdict verdict) {
         var state = context.state();
         var id = verdict.instance();
-        var hasData = context.seen()
+        var hasData = context.observations()
                 .node(id)
-                .word()
+                .currentReport()
                 .map(AgentReport::postgres)
                 .filter(server -> server.isStopped()
                         && server.system().equals(state.system())
@@ -149,7 +149,7 @@ public final class LostHosts {
                 .isPresent();
         var isFree = state.instance(id)
                         .filter(member ->
-                                new Standing(state, member).asCandidate().mayLead()
+                                new HostEligibility(state, member).asCandidate().mayBePromoted()
                                         && member.task().isEmpty())
                         .isPresent()
                 && state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isEmpty();
@@ -181,7 +181,7 @@ public final class LostHosts {
     }
 
     /** Whether PostgreSQL is stopped and the leader key released. */
-    public static boolean isAtRest(NodeView node) {
+    public static boolean isStoppedWithoutKey(NodeView node) {
         return node.report()
                 .map(AgentReport::postgres)
                 .filter(server -> server.isStopped())

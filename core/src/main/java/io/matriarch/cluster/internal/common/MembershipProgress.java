@@ -27,23 +27,23 @@ public final class MembershipProgress {
 
     private MembershipProgress() {}
 
-    public static List<ClusterEvent> events(ClusterState state, Observations seen, Timings timings, Instant now) {
+    public static List<ClusterEvent> events(ClusterState state, Observations observations, Timings timings, Instant now) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (!state.isLedBy(instance.id()) && instance.task().isEmpty()) {
-                event(state, seen, timings, instance, now).ifPresent(events::add);
+                event(state, observations, timings, instance, now).ifPresent(events::add);
             }
         }
         return events;
     }
 
     private static Optional<ClusterEvent> event(
-            ClusterState state, Observations seen, Timings timings, InstanceState instance, Instant now) {
-        var node = seen.node(instance.id());
-        var fromArchive = StandbyCondition.isInArchiveRecovery(state, seen, instance);
-        if (fromArchive || Streaming.isConfirmed(state, seen, instance.id())) {
+            ClusterState state, Observations observations, Timings timings, InstanceState instance, Instant now) {
+        var node = observations.node(instance.id());
+        var fromArchive = StandbyCondition.isInArchiveRecovery(state, observations, instance);
+        if (fromArchive || Streaming.isConfirmed(state, observations, instance.id())) {
             return instance.membership() == Membership.JOINED
-                            || (instance.membership() == Membership.EXPECTED && !admitsCandidates(state, seen))
+                            || (instance.membership() == Membership.EXPECTED && !admitsCandidates(state, observations))
                     ? Optional.empty()
                     : Optional.of(new InstanceJoined(
                             instance.id(),
@@ -57,8 +57,8 @@ public final class MembershipProgress {
                             now));
         }
         return instance.membership() == Membership.JOINED
-                        && !StandbyCondition.isCatchingUpLate(state, seen, instance)
-                        && isOutOfTouch(state, seen, node, timings, now)
+                        && !StandbyCondition.isReplayingDelayed(state, observations, instance)
+                        && hasStoppedStreaming(state, observations, node, timings, now)
                 ? Optional.of(new InstanceLost(
                         instance.id(),
                         instance.hostOrNone().phase().keepsStopped() ? "its host is drained" : describe(node),
@@ -67,9 +67,9 @@ public final class MembershipProgress {
     }
 
     /** The lease does not fence a primary that still counts on being the only member (ADR 61, W3). */
-    private static boolean admitsCandidates(ClusterState state, Observations seen) {
+    private static boolean admitsCandidates(ClusterState state, Observations observations) {
         return state.leader()
-                .flatMap(leader -> seen.node(leader.instance()).word())
+                .flatMap(leader -> observations.node(leader.instance()).currentReport())
                 .filter(report -> report.onlyMember().isEmpty())
                 .isPresent();
     }
@@ -87,15 +87,15 @@ public final class MembershipProgress {
      * Whether a standby has not streamed for long. A short break does not count, nor the time to connect to a new
      * primary, nor a time in which the primary's agent could confirm nothing.
      */
-    public static boolean isOutOfTouch(
-            ClusterState state, Observations seen, NodeView node, Timings timings, Instant now) {
+    public static boolean hasStoppedStreaming(
+            ClusterState state, Observations observations, NodeView node, Timings timings, Instant now) {
         var leader = state.leader();
         if (leader.isEmpty()
-                || !(seen.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
+                || !(observations.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
             return false;
         }
         // A primary whose agent is late confirms nothing, and may itself be the one that has failed.
-        if (!seen.node(leader.get().instance()).reportedAfter(now.minus(timings.silence()))) {
+        if (!observations.node(leader.get().instance()).reportedAfter(now.minus(timings.silence()))) {
             return false;
         }
         var usual = timings.silence().multipliedBy(2);

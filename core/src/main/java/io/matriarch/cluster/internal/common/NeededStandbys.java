@@ -25,7 +25,7 @@ public final class NeededStandbys {
     /** Whether {@code primary} could have a synchronous set among {@code standbys}. */
     public static boolean areEnough(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
         var able = standbys.stream()
-                .filter(id -> state.instance(id).orElseThrow().spec().mayAcknowledge())
+                .filter(id -> state.instance(id).orElseThrow().spec().mayBeSynchronous())
                 .toList();
         return state.standbysOf(Zones.of(state).synchronousFor(primary, able)).count(able) > 0;
     }
@@ -60,7 +60,7 @@ public final class NeededStandbys {
         var leader = state.leader().orElseThrow();
         var expected = LostHosts.synchronousAmong(state, leader.instance(), streaming);
         return !expected.isEmpty()
-                && context.seen()
+                && context.observations()
                         .standbysOf(leader.epoch())
                         .map(StoredStandbys::record)
                         .filter(record -> record.isSettled()
@@ -91,7 +91,7 @@ public final class NeededStandbys {
     /** PostgreSQL goes on without its agent. A standby that the primary no longer lists soon counts as lost. */
     private static boolean mayAcknowledgeUnseen(DecisionContext context, InstanceId id) {
         var member = context.state().instance(id).orElseThrow();
-        return context.seen().node(id).word().isEmpty()
+        return context.observations().node(id).currentReport().isEmpty()
                 && member.membership() == Membership.JOINED
                 && !member.hostOrNone().phase().isOutOfService()
                 && context.state().standbys().standbys().contains(id);
@@ -100,7 +100,7 @@ public final class NeededStandbys {
     /** Whether it is a standby in service that receives WAL. */
     public static boolean streams(DecisionContext context, InstanceId id) {
         return runs(context, id)
-                && context.seen()
+                && context.observations()
                         .node(id)
                         .postgres()
                         .flatMap(PostgresReport::upstream)
@@ -110,7 +110,7 @@ public final class NeededStandbys {
 
     /** Whether it is a standby in service, also while its primary is gone. */
     public static boolean runs(DecisionContext context, InstanceId id) {
-        var node = context.seen().node(id);
+        var node = context.observations().node(id);
         var member = context.state().instance(id).orElseThrow();
         return member.membership() == Membership.JOINED
                 && member.task().filter(task -> !task.kind().usesRepository()).isEmpty()

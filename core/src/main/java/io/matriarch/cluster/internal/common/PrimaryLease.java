@@ -19,7 +19,7 @@ public record PrimaryLease(DecisionContext context, InstanceId primary) {
 
     /** Whether half of its lease is left now, even if etcd has not answered since that report. */
     public boolean allowsStop() {
-        return context.seen()
+        return context.observations()
                 .node(primary)
                 .reportedAt()
                 .filter(at -> lasts(Duration.between(at, context.now())))
@@ -29,21 +29,21 @@ public record PrimaryLease(DecisionContext context, InstanceId primary) {
     private boolean lasts(Duration sinceReport) {
         var lease = context.timings().lease();
         var needed = lease.ttl().minus(lease.margin()).dividedBy(2).plus(sinceReport);
-        return context.seen().isHeldBy(primary)
+        return context.observations().isHeldBy(primary)
                 && !needsFailsafeMode()
-                && context.seen()
+                && context.observations()
                         .node(primary)
-                        .word()
-                        .filter(report -> report.ailment().orElse(null) != AgentReport.Ailment.WITHOUT_ETCD)
+                        .currentReport()
+                        .filter(report -> report.ailment().orElse(null) != AgentReport.HealthCondition.WITHOUT_ETCD)
                         .filter(report -> report.authority().compareTo(needed) >= 0)
                         .isPresent();
     }
 
     /** Whether it asks for failsafe acknowledgements, which are not forwarded during a change of primary. */
     public boolean needsFailsafeMode() {
-        return context.seen()
+        return context.observations()
                 .node(primary)
-                .word()
+                .currentReport()
                 .flatMap(AgentReport::appeal)
                 .filter(appeal -> appeal.leader().equals(primary) && !appeal.withdrawn())
                 .isPresent();

@@ -18,20 +18,20 @@ public final class StandbyCondition {
      * Whether a standby streams, or is not expected to. A delayed one may first have to replay its WAL, with its delay,
      * so it is waited for only until it has streamed once.
      */
-    public static boolean isInPlace(ClusterState state, Observations seen, InstanceState instance) {
-        return Streaming.isConfirmed(state, seen, instance.id())
-                || isCatchingUpLate(state, seen, instance)
-                || isInArchiveRecovery(state, seen, instance);
+    public static boolean isAsDeclared(ClusterState state, Observations observations, InstanceState instance) {
+        return Streaming.isConfirmed(state, observations, instance.id())
+                || isReplayingDelayed(state, observations, instance)
+                || isInArchiveRecovery(state, observations, instance);
     }
 
     /** Whether it is tagged nostream and runs as a standby of the current primary, with no obstacle. */
-    public static boolean isInArchiveRecovery(ClusterState state, Observations seen, InstanceState instance) {
+    public static boolean isInArchiveRecovery(ClusterState state, Observations observations, InstanceState instance) {
         if (!instance.spec().patroni().nostream()) {
             return false;
         }
-        var node = seen.node(instance.id());
+        var node = observations.node(instance.id());
         return node.isRunningStandby()
-                && node.word()
+                && node.currentReport()
                         .filter(report -> report.obstacle().isEmpty()
                                 && report.postgres().system().equals(state.system())
                                 && state.leader()
@@ -46,12 +46,12 @@ public final class StandbyCondition {
     }
 
     /** Whether it is delayed, has streamed before, and runs without streaming. */
-    public static boolean isCatchingUpLate(ClusterState state, Observations seen, InstanceState instance) {
-        var node = seen.node(instance.id());
+    public static boolean isReplayingDelayed(ClusterState state, Observations observations, InstanceState instance) {
+        var node = observations.node(instance.id());
         return delay(state, instance).isPresent()
                 && instance.membership() == Membership.JOINED
                 && node.isAttached()
                 && node.isRunningStandby()
-                && !Streaming.isConfirmed(state, seen, instance.id());
+                && !Streaming.isConfirmed(state, observations, instance.id());
     }
 }

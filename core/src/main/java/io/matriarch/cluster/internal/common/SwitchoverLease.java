@@ -11,22 +11,22 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
 
     /** Why the switchover is aborted while the primary still serves. */
     public Optional<String> obstacle() {
-        var seen = context.seen();
+        var observations = context.observations();
         if (primary().needsFailsafeMode()) {
             return Optional.of(change.from() + " cannot renew its lease in etcd");
         }
-        if (!seen.isHeldBy(change.from())
-                && context.hasLasted(seen.keySince(), context.timings().lease().ttl())) {
+        if (!observations.isHeldBy(change.from())
+                && context.hasLasted(observations.keySince(), context.timings().lease().ttl())) {
             return Optional.of(
-                    seen.key() instanceof LeaderKey.Unknown(var why)
+                    observations.key() instanceof LeaderKey.Unknown(var why)
                             ? "etcd is unreachable: " + why
                             : change.from() + " no longer holds the leader key");
         }
-        return seen.node(change.to())
-                .word()
+        return observations.node(change.to())
+                .currentReport()
                 .flatMap(AgentReport::ailment)
-                .filter(AgentReport.Ailment.OUT_OF_REACH_OF_ETCD::equals)
-                .map(ailment -> change.to() + " " + ailment.words());
+                .filter(AgentReport.HealthCondition.OUT_OF_REACH_OF_ETCD::equals)
+                .map(condition -> change.to() + " " + condition.words());
     }
 
     /** Until this holds the primary serves, and its clients are not held. */
@@ -40,10 +40,10 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
 
     /** Why the switchover is aborted when the leader key is gone, and the primary has not stopped. */
     public Optional<String> expiry() {
-        if (!(context.seen().key() instanceof LeaderKey.Absent)) {
+        if (!(context.observations().key() instanceof LeaderKey.Absent)) {
             return Optional.empty();
         }
-        var primary = context.seen().node(change.from());
+        var primary = context.observations().node(change.from());
         if (!primary.isAttached()) {
             return Optional.of("the primary became unreachable before its demotion completed");
         }
@@ -51,12 +51,12 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
         var silence = context.timings().silence();
         // A stopped primary reports that as soon as it releases the leader key, unless its agent is still reading the
         // WAL.
-        var readsWal = primary.word()
+        var readsWal = primary.currentReport()
                 .filter(_ -> primary.reportedAfter(now.minus(silence)))
                 .flatMap(AgentReport::activity)
                 .filter(activity -> activity.what().equals(AgentReport.Activity.FINDING_END_OF_WAL))
                 .isPresent();
-        return readsWal || now.isBefore(context.seen().keySince().plus(silence.multipliedBy(2)))
+        return readsWal || now.isBefore(context.observations().keySince().plus(silence.multipliedBy(2)))
                 ? Optional.empty()
                 : Optional.of("the primary's lease has expired and its PostgreSQL has not exited");
     }

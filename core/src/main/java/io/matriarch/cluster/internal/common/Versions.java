@@ -21,7 +21,7 @@ public final class Versions {
     }
 
     private static Optional<PostgresReport> server(NodeView node) {
-        return node.word()
+        return node.currentReport()
                 .map(AgentReport::postgres)
                 .filter(server -> server.state() == PostgresReport.ServerState.RUNNING);
     }

@@ -156,7 +156,7 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
     }
 
     private boolean isStalled(InstanceId id) {
-        return report(id).flatMap(AgentReport::ailment).equals(Optional.of(AgentReport.Ailment.REPLAY_STANDS_STILL));
+        return report(id).flatMap(AgentReport::ailment).equals(Optional.of(AgentReport.HealthCondition.REPLAY_STANDS_STILL));
     }
 
     private long backlogBytes(InstanceId id) {
@@ -168,6 +168,6 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
     }
 
     private Optional<AgentReport> report(InstanceId id) {
-        return ofPrimary.context().seen().node(id).word();
+        return ofPrimary.context().observations().node(id).currentReport();
     }
 }

@@ -4,9 +4,9 @@ import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.common.MemberNames;
-import io.matriarch.failover.Room;
+import io.matriarch.failover.FreeSpace;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.AgentReport.Ailment;
+import io.matriarch.protocol.agent.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.InstanceTask;
@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 /** The last step before {@code operation} stops the server of {@code instance} (docs/adr/0053-a-planned-stop-drains-its-clients.md). */
 public record Drain(DecisionContext context, OperationId operation, InstanceId instance) {
 
-    private static final List<Ailment> FAULTS =
-            List.of(Ailment.WAL_DISK_FULL, Ailment.DATA_DISK_FULL, Ailment.COMMITS_HANG);
+    private static final List<HealthCondition> FAULTS =
+            List.of(HealthCondition.WAL_DISK_FULL, HealthCondition.DATA_DISK_FULL, HealthCondition.COMMITS_HANG);
 
     /** Adds {@code --no-terminate} to the operation that {@code decision} starts or schedules. */
     public static Decision withoutTermination(Decision decision, Instant now) {
@@ -99,7 +99,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     /** Empty if the switch does not wait for the cache of {@code successor}, or no longer. */
     public Optional<DrainOrder> prewarming(InstanceId successor) {
         return clients()
-                .filter(_ -> !fleesFault()
+                .filter(_ -> !isCausedByFault()
                         && setting(NamedSetting.SWITCHOVER_PREWARM).isPositive())
                 .filter(clients -> clients.phaseOf(operation).orElse(Phase.PREWARMING) == Phase.PREWARMING)
                 .map(_ -> new DrainOrder(operation, Optional.of(successor), false));
@@ -117,7 +117,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     private boolean hasSessionPools() {
         return context.state()
                 .settings()
-                .around()
+                .sidecars()
                 .pooler()
                 .filter(PoolerSpec::hasSessionPools)
                 .isPresent();
@@ -185,12 +185,12 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         if (isCrashRestart()) {
             return false;
         }
-        return context.seen()
+        return context.observations()
                 .node(instance)
                 .report()
                 .map(last -> !last.postgres().isStopped()
                         && last.postgres().state() != PostgresReport.ServerState.STARTING
-                        && (isTerminationForbidden() || (last.clients().isPresent() && !fleesFault())))
+                        && (isTerminationForbidden() || (last.clients().isPresent() && !isCausedByFault())))
                 .orElse(true);
     }
 
@@ -228,17 +228,17 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
      */
     public boolean cannotCheckpoint() {
         return diskFault()
-                .filter(fault -> fault == Ailment.COMMITS_HANG
-                        || Room.isSpentAnywhere(context.seen().node(instance)))
+                .filter(fault -> fault == HealthCondition.COMMITS_HANG
+                        || FreeSpace.isExhaustedAnywhere(context.observations().node(instance)))
                 .isPresent();
     }
 
-    private Optional<Ailment> diskFault() {
+    private Optional<HealthCondition> diskFault() {
         return report().flatMap(AgentReport::ailment).filter(FAULTS::contains);
     }
 
     /** Whether the server is stopped because of a fault. */
-    public boolean fleesFault() {
+    public boolean isCausedByFault() {
         return (suspicion().isPresent() && report().isPresent())
                 || diskFault().isPresent()
                 || context.state()
@@ -249,9 +249,9 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     }
 
     private boolean findsServerClosed(InstanceId witness) {
-        return context.seen()
+        return context.observations()
                 .node(witness)
-                .word()
+                .currentReport()
                 .flatMap(report -> ClosedPrimary.in(Condition.in(report), instance))
                 .isPresent();
     }
@@ -261,7 +261,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         return isDecided(operation, false)
                 || context.state()
                         .rollout()
-                        .filter(rollout -> isDecided(rollout.operation(), false) && !fleesFault())
+                        .filter(rollout -> isDecided(rollout.operation(), false) && !isCausedByFault())
                         .isPresent();
     }
 
@@ -282,7 +282,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     }
 
     private Optional<AgentReport> report() {
-        return context.seen().node(instance).word();
+        return context.observations().node(instance).currentReport();
     }
 
     private Duration setting(NamedSetting<Duration> setting) {

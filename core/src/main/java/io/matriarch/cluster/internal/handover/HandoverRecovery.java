@@ -24,7 +24,7 @@ import io.matriarch.protocol.event.HandoverStep;
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.condition.OlderSentences;
+import io.matriarch.protocol.internal.condition.LegacyEventTexts;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     }
 
     private boolean hasStoppedStreaming(InstanceId id) {
-        return context.seen()
+        return context.observations()
                 .node(id)
                 .postgres()
                 .filter(server -> server.upstream()
@@ -100,24 +100,24 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
      */
     private List<ClusterEvent> whenPrimaryIsLost() {
         var state = context.state();
-        var seen = context.seen();
+        var observations = context.observations();
         var why = primary() + " is unreachable";
         var standbys = state.standbys().standbys();
         // An agent whose takeover never learns that it has the lease exits again.
         var agentHasRun = handover.step() != HandoverStep.START_PRIMARY_AGENT
-                || seen.node(primary()).reportedAfter(handover.startedAt());
-        if (!agentHasRun || !seen.recordedEpoch().equals(state.epoch())) {
+                || observations.node(primary()).reportedAfter(handover.startedAt());
+        if (!agentHasRun || !observations.recordedEpoch().equals(state.epoch())) {
             return List.of();
         }
         var policyCanFence = standbys.isEmpty()
-                || seen.standbysOf(state.epoch())
+                || observations.standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
         if (policyCanFence) {
             return resuming(why);
         }
         if (!LostHosts.isPrimarySilent(context)
-                || standbys.stream().anyMatch(id -> seen.node(id).word().isEmpty())
+                || standbys.stream().anyMatch(id -> observations.node(id).currentReport().isEmpty())
                 || mayLackCommits()) {
             return List.of();
         }
@@ -125,10 +125,10 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
         var events = new ArrayList<>(resuming(why));
         events.add(new RevocationStarted(
                 context.ids().next(),
-                seen.nextAfter(state.epoch()),
+                observations.nextAfter(state.epoch()),
                 primary(),
                 StandbyRecord.settled(state.epoch(), new StandbySet(1, standbys)),
-                seen.key().standbys().map(StoredStandbys::revision).orElse(0L),
+                observations.key().standbys().map(StoredStandbys::revision).orElse(0L),
                 "the primary was lost during the adoption",
                 suspected.lastWellAt(),
                 context.now(),
@@ -139,13 +139,13 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
 
     /** A Patroni that is not strict may have committed alone until the agent took over, so before any position that the agent has reported. */
     private boolean mayLackCommits() {
-        var seen = context.seen();
-        var reported = seen.node(primary())
+        var observations = context.observations();
+        var reported = observations.node(primary())
                 .report()
                 .flatMap(report -> report.postgres().position());
         return !SyncPolicy.of(context.state().settings()).strict()
                 && context.state().standbys().standbys().stream()
-                        .flatMap(id -> seen.node(id).postgres().flatMap(PostgresReport::position).stream())
+                        .flatMap(id -> observations.node(id).postgres().flatMap(PostgresReport::position).stream())
                         .noneMatch(
                                 position -> reported.filter(position::isAtLeast).isPresent());
     }
@@ -160,24 +160,24 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
 
     private LeaderSuspected suspected() {
         var leader = context.state().leader().orElseThrow();
-        var seen = context.seen();
-        var condition = LeaderCondition.of(context.state(), leader, seen, context.timings(), context.now());
-        if (seen.node(primary()).contact() instanceof Contact.Detached gone
+        var observations = context.observations();
+        var condition = LeaderCondition.of(context.state(), leader, observations, context.timings(), context.now());
+        if (observations.node(primary()).contact() instanceof Contact.Detached gone
                 && !(condition instanceof LeaderCondition.Unreachable)) {
             // An orchestrator that has just started would still give the primary time.
             condition = new LeaderCondition.Unreachable(
-                    Duration.between(seen.node(primary()).reportedAt().orElse(gone.since()), context.now()),
+                    Duration.between(observations.node(primary()).reportedAt().orElse(gone.since()), context.now()),
                     gone.hostAnswers());
         }
-        var lastWellAt = seen.node(primary())
-                .lastWellAt()
+        var lastHealthyAt = observations.node(primary())
+                .lastHealthyAt()
                 .filter(leader.since()::isBefore)
                 .orElse(leader.since());
         return new LeaderSuspected(
                 leader.epoch(),
                 primary(),
-                lastWellAt,
-                FailoverPolicy.evidenceOf(leader, condition, seen, context.now()),
+                lastHealthyAt,
+                FailoverPolicy.evidenceOf(leader, condition, observations, context.now()),
                 context.now());
     }
 
@@ -190,7 +190,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                     : Optional.empty();
         }
         return handover.problem()
-                .filter(why -> handover.primaryLost().orElseGet(() -> OlderSentences.primaryLost(why))
+                .filter(why -> handover.primaryLost().orElseGet(() -> LegacyEventTexts.primaryLost(why))
                         && handover.moved().size() + 1
                                 < context.state().instances().size())
                 .map(_ -> Ending.through(
@@ -230,7 +230,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
 
     /** An agent that has not reported yet may be slow to start, so only a host that does not answer counts then. */
     public boolean isLost(InstanceId id) {
-        var node = context.seen().node(id);
+        var node = context.observations().node(id);
         if (node.reportedAfter(handover.startedAt())) {
             return context.isLost(id);
         }
@@ -253,9 +253,9 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     }
 
     private boolean isPrimaryStopped() {
-        var node = context.seen().node(primary());
+        var node = context.observations().node(primary());
         return node.reportedAfter(handover.startedAt())
-                && node.word().filter(report -> report.postgres().isStopped()).isPresent();
+                && node.currentReport().filter(report -> report.postgres().isStopped()).isPresent();
     }
 
     private InstanceId primary() {

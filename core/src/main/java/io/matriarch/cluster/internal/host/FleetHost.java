@@ -45,7 +45,7 @@ public record FleetHost(ClusterState cluster, InstanceState member) {
     }
 
     public boolean isBusy() {
-        return work().filter(work -> !work.rests()).isPresent();
+        return work().filter(work -> !work.awaitsOperator()).isPresent();
     }
 
     /** The request that ends its present phase. */

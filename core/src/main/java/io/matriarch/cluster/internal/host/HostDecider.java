@@ -20,7 +20,7 @@ import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.OwnSettings;
+import io.matriarch.protocol.spec.InstanceOverrides;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
 
     private Decision at(OperationId operation, Phase phase, Function<HostWork, Decision> step) {
         return work().filter(
-                        work -> work.order().operation().equals(operation) && work.phase() == phase && !work.rests())
+                        work -> work.order().operation().equals(operation) && work.phase() == phase && !work.awaitsOperator())
                 .map(step)
                 .orElseGet(() -> nothingToDo("the host of %s has left that phase"));
     }
@@ -111,7 +111,7 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
     private Decision replace(HostRequest.Replace request) {
         var old = need().member().spec();
         var own = old.own()
-                .map(settings -> new OwnSettings(
+                .map(settings -> new InstanceOverrides(
                         settings.parameters(),
                         settings.access(),
                         settings.accessToPooler(),
@@ -123,10 +123,10 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
         var spec = new InstanceSpec(
                 request.successor(),
                 request.address(),
-                old.role().mayLead() ? DeclaredRole.REPLICA : old.role(),
+                old.role().mayBePromoted() ? DeclaredRole.REPLICA : old.role(),
                 old.tags(),
                 own);
-        if (context.state().isLedBy(instance) && !context.seen().node(instance).isAttached()) {
+        if (context.state().isLedBy(instance) && !context.observations().node(instance).isAttached()) {
             return notReady("its primary %s is unreachable, so there is nothing to clone".formatted(instance));
         }
         var building = begun(
@@ -139,7 +139,7 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
     }
 
     private Decision undrain() {
-        return work().filter(work -> work.phase() == Phase.DRAINED && work.rests())
+        return work().filter(work -> work.phase() == Phase.DRAINED && work.awaitsOperator())
                 .map(work -> accepted(begun(
                         new HostOrder(context.ids().next(), Optional.empty(), Optional.empty(), false),
                         Phase.RETURNING)))
@@ -171,7 +171,7 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
                 && !context.isLost(instance)) {
             return Optional.of(notReady(instance + " has a check, a drill or a branch"));
         }
-        if (order.job().isPresent() && !ClusterCondition.isCalm(context.state())) {
+        if (order.job().isPresent() && !ClusterCondition.hasStablePrimary(context.state())) {
             return Optional.of(notReady("it has no healthy primary"));
         }
         return need().obstacle().filter(_ -> !order.force()).map(this::notReady);
@@ -179,8 +179,8 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
 
     /** An agent of an earlier release would neither stop its server nor let it return. */
     private Optional<Decision> unsurveyed() {
-        var node = context.seen().node(instance);
-        return node.word()
+        var node = context.observations().node(instance);
+        return node.currentReport()
                 .filter(report -> report.postgres().state() == PostgresReport.ServerState.RUNNING
                         && node.storage().integrityOrNone().software().isEmpty()
                         && !work().orElseThrow().order().force())
@@ -207,8 +207,8 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
         return new HostWork(order, phase, context.now(), Optional.empty(), Optional.empty());
     }
 
-    private HostNeed need() {
-        return new HostNeed(context, context.state().instance(instance).orElseThrow());
+    private HostDependency need() {
+        return new HostDependency(context, context.state().instance(instance).orElseThrow());
     }
 
     private Optional<HostWork> work() {

@@ -79,7 +79,7 @@ public record HostOperation(List<HostProgress> hosts) implements Operation {
 
     @Override
     public boolean isIdle() {
-        return work().rests();
+        return work().awaitsOperator();
     }
 
     @Override

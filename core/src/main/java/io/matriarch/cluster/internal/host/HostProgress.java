@@ -25,7 +25,7 @@ import io.matriarch.protocol.internal.condition.Condition;
 import io.matriarch.protocol.internal.host.HostWork;
 import io.matriarch.protocol.internal.host.HostWork.Phase;
 import io.matriarch.protocol.internal.host.Software;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,9 +47,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     private static final List<String> PROXIES = List.of("haproxy", "pgbouncer", "pgbouncer-leader");
 
     /** Records a change of a host's software. It comes before all other decisions, which depend on it. */
-    public static Optional<ClusterEvent> software(ClusterState state, Observations seen, Instant now) {
+    public static Optional<ClusterEvent> software(ClusterState state, Observations observations, Instant now) {
         for (var member : state.instances().values()) {
-            var found = seen.node(member.id()).word().flatMap(report -> unrecorded(member, report));
+            var found = observations.node(member.id()).currentReport().flatMap(report -> unrecorded(member, report));
             if (found.isPresent()) {
                 return Optional.of(new HostSoftwareChanged(member.id(), found.get(), now));
             }
@@ -97,7 +97,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
         var leads = context.state().isLedBy(member.id());
         if (leads
                 && work.phase().isWithin(Phase.SWITCHING, Phase.REBOOTING)
-                && !new HostNeed(context, member).isIrreplaceable()) {
+                && !new HostDependency(context, member).isIrreplaceable()) {
             return to(
                     work.failed(
                             work.phase() == Phase.SWITCHING
@@ -146,7 +146,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
             case STOPPING -> hasStopped() ? to(work, Phase.DRAINED) : List.of();
             case DRAINED ->
                 successor()
-                        .filter(other -> !work.rests() && isReady(other))
+                        .filter(other -> !work.awaitsOperator() && isReady(other))
                         .map(_ -> removal(decider))
                         .orElse(List.of());
             case RETURNING -> whenReady(member, Phase.ENDED);
@@ -158,18 +158,18 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     private Optional<String> whyRecalled() {
         var isIdle = (work.phase() == Phase.DRAINED || work.phase() == Phase.PATCHED)
                 && work.order().job().isPresent()
-                && !work.rests();
+                && !work.awaitsOperator();
         if (!isIdle || work.order().force() || !context.hasLasted(work.since(), BEFORE_RECALL)) {
             return Optional.empty();
         }
         var isAnotherLost = context.state().instances().values().stream()
                 .anyMatch(other -> !other.id().equals(member.id())
                         && (other.membership() == Membership.LOST || context.isLost(other.id())));
-        return new HostNeed(context, member).obstacle().filter(_ -> isAnotherLost);
+        return new HostDependency(context, member).obstacle().filter(_ -> isAnotherLost);
     }
 
     private Optional<String> whyNeeded() {
-        var need = new HostNeed(context, member);
+        var need = new HostDependency(context, member);
         if (!context.hasLasted(work.since(), FOR_PROXIES)) {
             return Optional.of("the proxies may still send it readers");
         }
@@ -185,9 +185,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     }
 
     private boolean hasStopped() {
-        var node = context.seen().node(member.id());
-        return node.word().isPresent()
-                ? LostHosts.isAtRest(node)
+        var node = context.observations().node(member.id());
+        return node.currentReport().isPresent()
+                ? LostHosts.isStoppedWithoutKey(node)
                 : work.order().job().isEmpty() && context.isLost(member.id());
     }
 
@@ -205,7 +205,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
         if (!isReady(ready)) {
             return List.of();
         }
-        var differences = new Standing(context.state(), ready).differences();
+        var differences = new HostEligibility(context.state(), ready).differences();
         return differences.isEmpty()
                 ? to(work, next)
                 : to(work.failed(ready.id() + " " + String.join("; ", differences)), Phase.ENDED);
@@ -214,9 +214,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     /** Whether it streams, has caught up, has its slots, and has reported its software. */
     private boolean isReady(InstanceState one) {
         var state = context.state();
-        var node = context.seen().node(one.id());
-        if (!ClusterCondition.isCalm(state)
-                || node.word().filter(HostProgress::servesClients).isEmpty()
+        var node = context.observations().node(one.id());
+        if (!ClusterCondition.hasStablePrimary(state)
+                || node.currentReport().filter(HostProgress::servesClients).isEmpty()
                 || node.storage().integrityOrNone().software().isEmpty()) {
             return false;
         }
@@ -225,10 +225,10 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
         }
         var server = node.postgres().orElseThrow();
         var primary =
-                context.seen().node(state.leader().orElseThrow().instance()).postgres();
+                context.observations().node(state.leader().orElseThrow().instance()).postgres();
         return one.membership() == Membership.JOINED
-                && StandbyCondition.isInPlace(state, context.seen(), one)
-                && (!one.spec().mayLead()
+                && StandbyCondition.isAsDeclared(state, context.observations(), one)
+                && (!one.spec().mayBePromoted()
                         || StandbyCondition.delay(state, one).isPresent()
                         || primary.filter(other -> server.userSlots()
                                         .lacking(other.userSlots())
@@ -257,7 +257,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
             case LEAVING -> member.id() + " to leave the synchronous set, and for its readers";
             case STOPPING -> member.id() + " to stop";
             case DRAINED, PATCHED, ENDED ->
-                work.rests()
+                work.awaitsOperator()
                         ? "`matriarch host undrain %s`".formatted(member.spec().address())
                         : "the next step on " + member.spec().address();
             case PATCHING -> "the command on " + member.spec().address();
@@ -267,7 +267,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     }
 
     boolean failsAtDeadline() {
-        return !work.rests() && work.phase().isWithin(Phase.LEAVING, Phase.REBOOTING) && work.phase() != Phase.PATCHING;
+        return !work.awaitsOperator() && work.phase().isWithin(Phase.LEAVING, Phase.REBOOTING) && work.phase() != Phase.PATCHING;
     }
 
     Instant deadline() {
@@ -276,7 +276,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
                 switch (work.phase()) {
                     case BUILDING, QUEUED, ENDED -> Duration.ofHours(12);
                     case LEAVING -> Duration.ofMinutes(3);
-                    case DRAINED, PATCHED -> work.rests() ? Duration.ofDays(1) : Duration.ofMinutes(1);
+                    case DRAINED, PATCHED -> work.awaitsOperator() ? Duration.ofDays(1) : Duration.ofMinutes(1);
                     case SWITCHING, STOPPING, REBOOTING, RETURNING -> Duration.ofMinutes(30);
                     case PATCHING -> Duration.ofHours(1);
                 });
@@ -300,12 +300,12 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     static List<ClusterEvent> changed(DecisionContext context, InstanceState member, HostWork next) {
         var host = member.hostOrNone();
         var event = new HostWorkChanged(member.id(), next, context.now());
-        var node = context.seen().node(member.id());
+        var node = context.observations().node(member.id());
         var isUnsurveyed = host.phase().isWithin(Phase.DRAINED, Phase.RETURNING)
                 && !next.phase().isOutOfService()
                 && !context.state().isLedBy(member.id())
                 && !host.software().collations().isEmpty()
-                && (node.word().isEmpty()
+                && (node.currentReport().isEmpty()
                         || node.storage().integrityOrNone().software().isEmpty());
         return isUnsurveyed
                 ? List.of(

@@ -1,5 +1,5 @@
 /**
- * Draining, maintaining and replacing hosts. {@link HostProgress} is the part of one cluster, and {@link Waves} that of the fleet.
+ * Draining, maintaining and replacing hosts. {@link HostProgress} is the part of one cluster, and {@link MaintenanceWaves} that of the fleet.
  */
 @NullMarked
 package io.matriarch.cluster.internal.host;

@@ -5,10 +5,10 @@ import io.matriarch.cluster.internal.Operation;
 import io.matriarch.cluster.internal.backup.BackupCalendar;
 import io.matriarch.cluster.internal.catalog.CatalogProgress;
 import io.matriarch.cluster.internal.common.ClusterCondition;
-import io.matriarch.cluster.internal.job.JobDirectives;
+import io.matriarch.cluster.internal.job.JobAssignments;
 import io.matriarch.cluster.internal.journal.JournalGap;
 import io.matriarch.failover.NodeView;
-import io.matriarch.failover.Room;
+import io.matriarch.failover.FreeSpace;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.internal.ClosedPrimary;
 import io.matriarch.protocol.internal.catalog.CatalogState;
@@ -57,7 +57,7 @@ public final class Idleness {
 
     /** Whether a decision reads something in {@code after} that {@link AgentReport#saysTheSameAs} takes for a figure. */
     public static boolean figuresMatter(NodeView before, NodeView after) {
-        return Room.isSpent(after) || !diskSteps(before).equals(diskSteps(after));
+        return FreeSpace.isExhausted(after) || !diskSteps(before).equals(diskSteps(after));
     }
 
     private static Optional<?> diskSteps(NodeView node) {
@@ -66,25 +66,25 @@ public final class Idleness {
 
     private static boolean isSettled(DecisionContext context) {
         var state = context.state();
-        var seen = context.seen();
-        return ClusterCondition.isAllWell(state, seen)
+        var observations = context.observations();
+        return ClusterCondition.isAllHealthy(state, observations)
                 && state.leader()
-                        .filter(leader -> leader.unfinished().isEmpty() && seen.isHeldBy(leader.instance()))
+                        .filter(leader -> leader.unfinished().isEmpty() && observations.isHeldBy(leader.instance()))
                         .isPresent()
-                && !JournalGap.exists(state, seen)
+                && !JournalGap.exists(state, observations)
                 && !CatalogState.of(state).awaitsPrimary()
-                && CatalogProgress.message(state, seen, context.now()).isEmpty()
-                && JobDirectives.of(context).isEmpty();
+                && CatalogProgress.message(state, observations, context.now()).isEmpty()
+                && JobAssignments.of(context).isEmpty();
     }
 
     private static boolean isQuiet(DecisionContext context, InstanceState member) {
-        var node = context.seen().node(member.id());
+        var node = context.observations().node(member.id());
         var leader = context.state().leader().orElseThrow().instance();
         return member.ailment().isEmpty()
                 && member.integrityOrNone().pageDamage().isEmpty()
-                && !Room.isSpent(node)
+                && !FreeSpace.isExhausted(node)
                 && node.reportedAfter(context.now().minus(context.timings().lateReport()))
-                && node.word()
+                && node.currentReport()
                         .filter(report -> report.ailment().isEmpty()
                                 && report.appeal().isEmpty()
                                 && report.probe().isEmpty())

@@ -29,13 +29,13 @@ public record DrillHistory(ClusterState state) {
     }
 
     public DrillSpec declared() {
-        return state.settings().around().backups().map(BackupSpec::drills).orElse(DrillSpec.NONE);
+        return state.settings().sidecars().backups().map(BackupSpec::drills).orElse(DrillSpec.NONE);
     }
 
     /** The newest and then the oldest backup of each repository in turn. A failed drill is repeated, so that no other one hides it. */
     public SideJob.Drill next() {
         int repositories = state.settings()
-                .around()
+                .sidecars()
                 .backups()
                 .map(BackupSpec::repositories)
                 .orElse(1);

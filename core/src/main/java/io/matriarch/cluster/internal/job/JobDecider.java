@@ -10,10 +10,10 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.JobStarted;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.ScratchSpace;
 import io.matriarch.text.Amounts;
 import java.util.Collections;
@@ -51,13 +51,13 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     /** The hosts for a copy, the best first: running and undelayed standbys without a job, among them those that are never promoted; the primary last. */
     public static List<InstanceId> hosts(DecisionContext context) {
         return context.state().instances().values().stream()
-                .filter(member -> context.seen().node(member.id()).isAttached())
+                .filter(member -> context.observations().node(member.id()).isAttached())
                 .sorted(Comparator.comparing(
                                 (InstanceState member) -> context.state().isLedBy(member.id()))
                         .thenComparing(member ->
                                 !runsOn(context, member.id()) || member.spec().role() == DeclaredRole.DELAYED)
                         .thenComparingInt(member -> member.integrityOrNone().jobs().size())
-                        .thenComparing(member -> member.spec().mayLead()))
+                        .thenComparing(member -> member.spec().mayBePromoted()))
                 .map(InstanceState::id)
                 .toList();
     }
@@ -93,7 +93,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
             return Optional.of("none of its instances is running and reachable");
         }
         var host = targets.getFirst();
-        if (!context.seen().node(host).isAttached()) {
+        if (!context.observations().node(host).isAttached()) {
             return Optional.of("the agent of %s is unreachable".formatted(host));
         }
         return switch (command.work()) {
@@ -108,7 +108,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     }
 
     private Optional<String> obstacleToCopy(InstanceId host, int repository) {
-        var backups = context.state().settings().around().backups();
+        var backups = context.state().settings().sidecars().backups();
         var hasTime = command.work() instanceof SideJob.Branch branch
                 && branch.restoration().isPresent();
         return unless(
@@ -152,7 +152,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     /** The agent checks again, with the backup that it has chosen and its WAL. */
     private Optional<String> lackOfSpace(InstanceId host) {
         var bytes = likelyBackup(host).map(ArchiveReport.Backup::bytes).orElse(0L);
-        return context.seen()
+        return context.observations()
                 .node(host)
                 .postgres()
                 .flatMap(server -> server.supplies().dataDisk())
@@ -162,7 +162,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
 
     private Optional<ArchiveReport.Backup> likelyBackup(InstanceId host) {
         var label = command.work() instanceof SideJob.Branch branch
-                ? branch.restoration().flatMap(Restoration::backup)
+                ? branch.restoration().flatMap(RestoreSpec::backup)
                 : Optional.<String>empty();
         var backups = command.work() instanceof SideJob.Drill drill && drill.oldest()
                 ? backupsOn(host)
@@ -183,7 +183,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                                 .map("; %s is left out: it is stopped or unreachable"::formatted)
                                 .collect(Collectors.joining())
                         + targets.stream()
-                                .filter(id -> Standing.of(context.state(), id).needsConsent())
+                                .filter(id -> HostEligibility.of(context.state(), id).needsConsent())
                                 .map(
                                         "; the promotion of %s still needs consent after a pass, which covers only the present keys of B-trees (docs/patching.md)"
                                                 ::formatted)
@@ -200,7 +200,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                         .formatted(
                                 size,
                                 branch.restoration()
-                                        .map(Restoration::sentence)
+                                        .map(RestoreSpec::sentence)
                                         .orElse("the present"
                                                 + likelyBackup(targets.getFirst())
                                                         .map(backup -> ", from backup " + backup.label())
@@ -217,9 +217,9 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     }
 
     private static boolean runsOn(DecisionContext context, InstanceId id) {
-        return context.seen()
+        return context.observations()
                 .node(id)
-                .word()
+                .currentReport()
                 .filter(report -> report.postgres().state() == PostgresReport.ServerState.RUNNING)
                 .isPresent();
     }
@@ -229,6 +229,6 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     }
 
     private Optional<ArchiveReport> archiveOn(InstanceId id) {
-        return context.seen().node(id).word().flatMap(AgentReport::archive);
+        return context.observations().node(id).currentReport().flatMap(AgentReport::archive);
     }
 }

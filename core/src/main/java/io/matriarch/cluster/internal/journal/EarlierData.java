@@ -43,7 +43,7 @@ public record EarlierData(FoundCluster found) {
             return Optional.of("the last primary was %s, which is not in the inventory; add it and apply again. %s"
                     .formatted(stranger.get(), consent("it")));
         }
-        var withoutData = claim.filter(last -> !hadSynchronousStandbys(last))
+        var withoutData = claim.filter(last -> !hadSyncStandbys(last))
                 .flatMap(last -> found.report(last.instance()))
                 .filter(report -> report.postgres().system().isEmpty());
         if (withoutData.isPresent()) {
@@ -53,7 +53,7 @@ public record EarlierData(FoundCluster found) {
         var unknown = isInEtcd()
                 ? found.silent().stream()
                         .filter(claim.orElseThrow().instance()::equals)
-                        .filter(id -> !found.seen().isHeldBy(id) && !hadSynchronousStandbys(claim.orElseThrow()))
+                        .filter(id -> !found.observations().isHeldBy(id) && !hadSyncStandbys(claim.orElseThrow()))
                         .toList()
                 : found.silent();
         return unknown.isEmpty() ? Optional.empty() : Optional.of(waitingFor(unknown, "a later history"));
@@ -62,7 +62,7 @@ public record EarlierData(FoundCluster found) {
     /** Every promotion is in etcd first, so only its last holder can be ahead, unless etcd has lost data. */
     private boolean isInEtcd() {
         return found.leader()
-                .filter(last -> !found.epochInEtcd().isBefore(last.epoch()) && !isOutrun(last))
+                .filter(last -> !found.epochInEtcd().isBefore(last.epoch()) && !isSuperseded(last))
                 .filter(last -> !found.isUnconfirmed(last.instance()))
                 .isPresent();
     }
@@ -76,7 +76,7 @@ public record EarlierData(FoundCluster found) {
     }
 
     /** They have all commits that it has acknowledged, and a failover proves that before it replaces it. */
-    private boolean hadSynchronousStandbys(Claim claim) {
+    private boolean hadSyncStandbys(Claim claim) {
         return found.state().isQuorum() && !found.standbys(claim).isEmpty();
     }
 
@@ -97,7 +97,7 @@ public record EarlierData(FoundCluster found) {
     /** The last primary on record, or else the member with the most WAL in a new epoch. */
     Optional<Claim> leader() {
         return found.leader()
-                .filter(claim -> !isOutrun(claim))
+                .filter(claim -> !isSuperseded(claim))
                 .or(() -> mostAdvanced().map(id -> inNewEpoch(id, 1)));
     }
 
@@ -123,7 +123,7 @@ public record EarlierData(FoundCluster found) {
 
     /** The holder of the leader key, if it may be accepting writes and cannot be told to stop. */
     Optional<String> unreachableHolder() {
-        return found.seen().key() instanceof LeaderKey.Held held
+        return found.observations().key() instanceof LeaderKey.Held held
                         && found.member(held.holder()).flatMap(found::report).isEmpty()
                 ? Optional.of(held.holder())
                 : Optional.empty();
@@ -141,7 +141,7 @@ public record EarlierData(FoundCluster found) {
                         .orElseThrow()
                         .spec()
                         .role()
-                        .mayLead());
+                        .mayBePromoted());
     }
 
     /** Timelines of different systems cannot be compared. */
@@ -155,11 +155,11 @@ public record EarlierData(FoundCluster found) {
     private Claim inNewEpoch(InstanceId id, int skipped) {
         return new Claim(
                 id,
-                new Epoch(JournalGap.highestEpoch(found.state(), found.seen()).value() + skipped));
+                new Epoch(JournalGap.highestEpoch(found.state(), found.observations()).value() + skipped));
     }
 
     /** Agents of 0.3.0 remember no leader. A later timeline and a later epoch then show that etcd has lost a change of primary. */
-    private boolean isOutrun(Claim claim) {
+    private boolean isSuperseded(Claim claim) {
         var claimed = found.report(claim.instance()).map(AgentReport::postgres);
         return claimed.isPresent()
                 && found.reports()

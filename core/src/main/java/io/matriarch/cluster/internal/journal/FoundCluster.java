@@ -26,7 +26,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.discard.ForcedAdoption;
 import io.matriarch.protocol.internal.discard.FoundHistory;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.internal.discard.LastLeader;
 import io.matriarch.protocol.internal.etcd.EtcdMove;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -43,7 +43,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A cluster as etcd and its agents show it, without regard to the roles in the inventory. Builds {@link ClusterAdopted}. */
-public record FoundCluster(ClusterState state, Observations seen, Instant now) {
+public record FoundCluster(ClusterState state, Observations observations, Instant now) {
 
     /** A promotion writes a history file for each number that it skips. */
     private static final int MOST_SKIPPED_TIMELINES = 100;
@@ -53,7 +53,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     /** The claim of the highest epoch; etcd's on a tie. An agent or the journal is ahead of etcd only where etcd has lost data. */
     Optional<Claim> leader() {
-        var recorded = JournalGap.lastHolder(seen).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
+        var recorded = JournalGap.lastHolder(observations).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
         var reported = reports()
                 .flatMap(report -> report.heldEpoch().map(epoch -> new Claim(report.instance(), epoch)).stream());
         var journaled = state.leader().map(leader -> new Claim(leader.instance(), leader.epoch()));
@@ -72,7 +72,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
      */
     private Stream<LastLeader> remembered() {
         var isServing = state.leader()
-                .filter(leader -> seen.isHeldBy(leader.instance()) && !isUnconfirmed(leader.instance()))
+                .filter(leader -> observations.isHeldBy(leader.instance()) && !isUnconfirmed(leader.instance()))
                 .flatMap(leader -> report(leader.instance()))
                 .filter(report -> report.postgres().isWritable())
                 .flatMap(AgentReport::heldEpoch)
@@ -104,7 +104,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
     /** An instance that is not a member, and was primary after {@code epoch}. */
     Optional<String> lastLeaderOutside(Epoch epoch) {
         return Stream.concat(
-                        JournalGap.lastHolder(seen).filter(_ -> epoch.isBefore(epochInEtcd())).stream(),
+                        JournalGap.lastHolder(observations).filter(_ -> epoch.isBefore(epochInEtcd())).stream(),
                         lastLeaders()
                                 .filter(last -> epoch.isBefore(last.epoch()))
                                 .map(last -> last.instance().value()))
@@ -126,7 +126,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
     }
 
     Epoch epochInEtcd() {
-        return switch (seen.key()) {
+        return switch (observations.key()) {
             case LeaderKey.Held held -> held.epoch();
             case LeaderKey.Absent absent -> absent.epoch();
             case LeaderKey.Unknown _ -> Epoch.NONE;
@@ -135,8 +135,8 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     /** The agent's report, once it has inspected its server. */
     Optional<AgentReport> report(InstanceId id) {
-        return seen.node(id)
-                .word()
+        return observations.node(id)
+                .currentReport()
                 .filter(report -> report.postgres().state() != ServerState.UNKNOWN
                         || report.postgres().system().isPresent());
     }
@@ -173,7 +173,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     /** @param isForced whether an operator has consented to go on without members that may have later data */
     ClusterAdopted adopted(Claim leader, SystemIdentifier system, Timeline timeline, boolean isForced) {
-        var newer = JournalGap.newerConfiguration(state, seen);
+        var newer = JournalGap.newerConfiguration(state, observations);
         var last = lastLeaders()
                 .filter(known -> known.givenUp().system().equals(system)
                         && !leader.epoch().isBefore(known.epoch()))
@@ -184,7 +184,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                         .thenComparingInt(known -> known.givenUp().ranges().size()));
         var upstream = isPromoted(leader.instance(), last.stream())
                 ? Optional.<UpstreamSpec>empty()
-                : state.settings().inside().upstream().or(state::upstream);
+                : state.settings().databaseSettings().upstream().or(state::upstream);
         var evidence = evidence();
         if (isForced) {
             evidence.add(new Evidence.OrderedByOperator(true, now));
@@ -230,12 +230,12 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     /** Another member may take a standby leader's key at any time, so that epoch must never permit a write. */
     private boolean ledAsStandby(Claim leader) {
-        return report(leader.instance()).filter(AgentReport::holdsAsStandby).isPresent()
+        return report(leader.instance()).filter(AgentReport::holdsKeyAsStandby).isPresent()
                 || lastLeaders().anyMatch(last -> last.epoch().equals(leader.epoch()) && !last.writable());
     }
 
     private Epoch highestEpoch(Claim leader) {
-        return Collections.max(List.of(JournalGap.highestEpoch(state, seen), leader.epoch()));
+        return Collections.max(List.of(JournalGap.highestEpoch(state, observations), leader.epoch()));
     }
 
     /**
@@ -268,7 +268,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
                 || (isDown && server.system().isPresent() && server.role().isEmpty());
     }
 
-    private Optional<FoundHistory> history(Stream<GivenUp> remembered) {
+    private Optional<FoundHistory> history(Stream<DiscardableWal> remembered) {
         var rebuilds = reports()
                 .filter(_ -> state.leader().isEmpty())
                 .flatMap(report -> report.storage().map(StorageReport::rebuilds).orElse(List.of()).reversed().stream()
@@ -301,11 +301,11 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     /** Without a set in etcd, commits wait as after a failover: for the standbys on its timeline, else the reachable members, else all. */
     private StandbySet nextStandbys(Claim leader, SystemIdentifier system, Timeline timeline) {
-        if (seen.standbysOf(leader.epoch()).isPresent()) {
+        if (observations.standbysOf(leader.epoch()).isPresent()) {
             return standbys(leader);
         }
         var others = state.instances().values().stream()
-                .filter(member -> member.spec().mayAcknowledge() && !member.id().equals(leader.instance()))
+                .filter(member -> member.spec().mayBeSynchronous() && !member.id().equals(leader.instance()))
                 .map(InstanceState::id)
                 .toList();
         var running = others.stream()
@@ -321,7 +321,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     StandbySet standbys(Claim leader) {
         var members = state.instances().keySet();
-        return seen.standbysOf(leader.epoch())
+        return observations.standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
                 .map(set -> members.containsAll(set.standbys())
                         ? set
@@ -361,23 +361,23 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
 
     /** The clock that issued a configuration may have been ahead of this one. */
     private Optional<Instant> replacesUntil() {
-        var issuedAt = JournalGap.newerConfiguration(state, seen).map(NewerConfiguration::issuedAt);
+        var issuedAt = JournalGap.newerConfiguration(state, observations).map(NewerConfiguration::issuedAt);
         return Optional.of(issuedAt.filter(now::isBefore).orElse(now))
-                .filter(_ -> JournalGap.needsInventory(state, seen));
+                .filter(_ -> JournalGap.needsInventory(state, observations));
     }
 
     private List<Evidence> evidence() {
         var evidence = new ArrayList<Evidence>();
-        evidence.add(new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(seen), state.epoch(), now));
-        switch (seen.key()) {
+        evidence.add(new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(observations), state.epoch(), now));
+        switch (observations.key()) {
             case LeaderKey.Held held -> evidence.add(new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now));
             case LeaderKey.Absent absent -> evidence.add(new Evidence.LeaderKeyAbsent(absent.revision(), now));
             case LeaderKey.Unknown _ -> {}
         }
         state.instances().keySet().forEach(id -> evidence.add(evidenceOf(id)));
-        JournalGap.newerConfiguration(state, seen).map(this::evidenceOf).ifPresent(evidence::add);
-        seen.applied()
-                .filter(_ -> JournalGap.needsInventory(state, seen))
+        JournalGap.newerConfiguration(state, observations).map(this::evidenceOf).ifPresent(evidence::add);
+        observations.applied()
+                .filter(_ -> JournalGap.needsInventory(state, observations))
                 .ifPresent(applied -> evidence.add(new Evidence.InventoryApplied(applied.at())));
         return evidence;
     }
@@ -387,7 +387,7 @@ public record FoundCluster(ClusterState state, Observations seen, Instant now) {
     }
 
     private Evidence evidenceOf(InstanceId id) {
-        var lastSeenAt = seen.node(id).reportedAt().orElse(seen.startedAt());
+        var lastSeenAt = observations.node(id).reportedAt().orElse(observations.startedAt());
         var report = report(id);
         if (report.isEmpty()) {
             return new Evidence.AgentUnreachable(id, Duration.between(lastSeenAt, now), now);

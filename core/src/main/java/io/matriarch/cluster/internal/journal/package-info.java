@@ -1,5 +1,5 @@
 /**
- * Decides how a journal that is behind its cluster catches up, and which member's history counts. Open {@link AdoptionProgress}
+ * Decides how a journal that is behind its cluster catches up, and which member's history counts. Open {@link JournalRecovery}
  * first.
  */
 @NullMarked

@@ -17,7 +17,7 @@ import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.internal.discard.Destruction;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.upgrade.UpgradePhase;
@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The plans of the commands that can lose commits, data directories or backups. */
-record DataEffects(Draft plan) {
+record DataEffects(PlanDraft plan) {
 
     void failover(FailoverStarted started) {
         var old = started.from().filter(id -> !id.equals(started.to()));
@@ -55,10 +55,10 @@ record DataEffects(Draft plan) {
                         .map("%s, unless another then has more WAL"::formatted)
                         .orElse("the most advanced one"));
         var candidates = plan.before.members(id -> NeededStandbys.runs(plan.before, id)
-                && Standing.of(plan.state(), id).asCandidate().mayLead());
+                && HostEligibility.of(plan.state(), id).asCandidate().mayBePromoted());
         var mostAdvanced = candidates.stream()
                 .max(Comparator.comparing(id ->
-                        plan.before.seen().node(id).position().map(Lsn::value).orElse(0L)));
+                        plan.before.observations().node(id).position().map(Lsn::value).orElse(0L)));
         started.candidate().or(() -> mostAdvanced).ifPresent(plan::promote);
         lose(started.from(), candidates);
     }
@@ -84,7 +84,7 @@ record DataEffects(Draft plan) {
     }
 
     private Stream<String> slots(InstanceId id) {
-        return plan.before.seen().node(id).postgres().stream().flatMap(server -> server.userSlots().ready().stream());
+        return plan.before.observations().node(id).postgres().stream().flatMap(server -> server.userSlots().ready().stream());
     }
 
     void backup(ClusterCommand.Backup command) {
@@ -106,10 +106,10 @@ record DataEffects(Draft plan) {
                 "restore to %s in another directory on %s, and make that the primary",
                 asked.sentence(), task.instance());
         plan.clients("the cluster serves during the recovery; then every connection is closed");
-        if (plan.before.seen().key() instanceof LeaderKey.Unknown) {
+        if (plan.before.observations().key() instanceof LeaderKey.Unknown) {
             plan.warn("etcd is unreachable, and the restored data are used only once it answers");
         }
-        if (!plan.before.seen().node(leader.instance()).isAttached()
+        if (!plan.before.observations().node(leader.instance()).isAttached()
                 && !leader.instance().equals(task.instance())) {
             plan.warn(
                     "the agent of %s is unreachable; the restore fails at its end if that primary may still accept writes"

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The plans of the commands that stop, restart or take away members. */
-record MemberEffects(Draft plan) {
+record MemberEffects(PlanDraft plan) {
 
     /** The leader of a standby cluster changes by the event of a failover. */
     void switchover() {
@@ -79,7 +79,7 @@ record MemberEffects(Draft plan) {
                                 .formatted(id)));
         if (plan
                 .before
-                .seen()
+                .observations()
                 .node(id)
                 .postgres()
                 .flatMap(server -> server.supplies().space())
@@ -117,7 +117,7 @@ record MemberEffects(Draft plan) {
             plan.harm(Harm.Kind.STOPS_CLUSTER, name, "stops the whole cluster " + name);
             all.stream().filter(_ -> removal.deleteData()).forEach(this::delete);
             var unreachable =
-                    plan.before.members(id -> !plan.before.seen().node(id).isAttached());
+                    plan.before.members(id -> !plan.before.observations().node(id).isAttached());
             if (!unreachable.isEmpty()) {
                 plan.warn((removal.deleteData()
                                 ? "the other members' data are deleted at once, and the removal waits for the unreachable %s"
@@ -135,7 +135,7 @@ record MemberEffects(Draft plan) {
         var reboots = order.job().filter(HostJob::reboot).isPresent();
         var until = order.job().isPresent() ? "until it is back" : "until it is undrained";
         var successors = plan.before.members(other ->
-                !other.equals(id) && state.instance(other).orElseThrow().spec().mayLead());
+                !other.equals(id) && state.instance(other).orElseThrow().spec().mayBePromoted());
         if (!state.isLedBy(id)) {
             plan.step("take %s out of the services and the synchronous set, and stop it", id);
             stop(id, until);
@@ -197,7 +197,7 @@ record MemberEffects(Draft plan) {
     }
 
     private void needsEtcd(InstanceId id) {
-        if (plan.state().isLedBy(id) && plan.before.seen().key() instanceof LeaderKey.Unknown) {
+        if (plan.state().isLedBy(id) && plan.before.observations().key() instanceof LeaderKey.Unknown) {
             plan.warn("etcd is unreachable, so the primary %s may stay stopped until it answers".formatted(id));
         }
     }
@@ -220,11 +220,11 @@ record MemberEffects(Draft plan) {
         plan.stopsForGood(id);
         var isLocal = plan.state()
                 .settings()
-                .around()
+                .sidecars()
                 .backups()
                 .filter(backups -> !backups.isRemote())
                 .isPresent();
-        var archive = plan.before.seen().node(id).report().flatMap(AgentReport::archive);
+        var archive = plan.before.observations().node(id).report().flatMap(AgentReport::archive);
         if (isLocal && archive.filter(known -> known.backups().isEmpty()).isEmpty()) {
             plan.destroy(Destruction.Kind.BACKUP, "the backups on the disks of %s stay there, out of reach", id);
         }

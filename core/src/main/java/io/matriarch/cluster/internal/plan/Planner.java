@@ -25,7 +25,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.defaults.DefaultParameters;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.internal.host.HostRequest;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.Maintenance;
 import io.matriarch.protocol.spec.ParameterChange;
@@ -43,12 +43,12 @@ public final class Planner {
             "max_worker_processes");
 
     private final CommandDecider decider;
-    private final Draft plan;
+    private final PlanDraft plan;
     private final ClusterState state;
     private final MemberEffects members;
     private final DataEffects data;
 
-    private Planner(CommandDecider decider, Draft plan) {
+    private Planner(CommandDecider decider, PlanDraft plan) {
         this.decider = decider;
         this.plan = plan;
         state = plan.state();
@@ -58,7 +58,7 @@ public final class Planner {
 
     /** @param events those with which {@code command} was accepted */
     public static Plan of(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
-        var plan = new Draft(before, events);
+        var plan = new PlanDraft(before, events);
         CommitWarning.ofEvents(before.state(), events).ifPresent(plan::warn);
         DrainWarnings.of(before, events).forEach(plan::warn);
         new Planner(decider, plan).describe(command, events);
@@ -70,10 +70,10 @@ public final class Planner {
             ClusterCommand.Apply command,
             List<ClusterEvent> events,
             List<InstanceId> restarted) {
-        var plan = new Draft(before, events);
+        var plan = new PlanDraft(before, events);
         var state = before.state();
         var hasSuccessor = !before.members(id -> NeededStandbys.streams(before, id)
-                        && Standing.of(state, id).asSynchronous().mayLead())
+                        && HostEligibility.of(state, id).asSynchronous().mayBePromoted())
                 .isEmpty();
         var planner = new Planner(decider, plan);
         planner.apply();

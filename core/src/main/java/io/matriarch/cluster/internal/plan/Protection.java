@@ -1,9 +1,9 @@
 package io.matriarch.cluster.internal.plan;
 
-import io.matriarch.cluster.internal.common.DurabilitySentences;
+import io.matriarch.cluster.internal.common.DurabilityMessages;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.common.NeededStandbys;
-import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.CascadingReplication;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.ArchiveReport;
@@ -11,7 +11,7 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.cluster.Zones;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,15 +20,15 @@ import java.util.stream.Stream;
 /** What guards the data of a cluster in {@code state}, while {@code primary} and {@code standbys} run. */
 record Protection(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
 
-    List<String> sentences(Observations seen) {
-        return List.of(failover(), commits(), backups(seen));
+    List<String> sentences(Observations observations) {
+        return List.of(failover(), commits(), backups(observations));
     }
 
     /** The synchronous set once all those standbys keep up. */
     StandbySet synchronous() {
         var able = standbys.stream()
-                .filter(id -> state.instance(id).orElseThrow().spec().mayAcknowledge()
-                        && Relays.of(state, id).isEmpty())
+                .filter(id -> state.instance(id).orElseThrow().spec().mayBeSynchronous()
+                        && CascadingReplication.upstreamOf(state, id).isEmpty())
                 .toList();
         return state.isQuorum() && NeededStandbys.areEnough(state, primary, able)
                 ? state.standbysOf(Zones.of(state).synchronousFor(primary, able))
@@ -47,8 +47,8 @@ record Protection(ClusterState state, InstanceId primary, List<InstanceId> stand
 
     private String failover() {
         var candidates = standbys.stream()
-                .filter(id -> state.instance(id).orElseThrow().spec().mayLead()
-                        && !Standing.of(state, id).needsConsent())
+                .filter(id -> state.instance(id).orElseThrow().spec().mayBePromoted()
+                        && !HostEligibility.of(state, id).needsConsent())
                 .toList();
         if (state.paused()) {
             return "no automatic failover, because the cluster is paused";
@@ -70,15 +70,15 @@ record Protection(ClusterState state, InstanceId primary, List<InstanceId> stand
         }
         return state.isQuorum()
                 ? "each commit waits for " + synchronous()
-                : DurabilitySentences.asyncLoss(state.settings());
+                : DurabilityMessages.asyncLoss(state.settings());
     }
 
-    private String backups(Observations seen) {
-        if (state.settings().around().backups().isEmpty()) {
+    private String backups(Observations observations) {
+        if (state.settings().sidecars().backups().isEmpty()) {
             return "no backups are declared";
         }
         return Stream.concat(Stream.of(primary), standbys.stream())
-                .flatMap(id -> seen.node(id).report().flatMap(AgentReport::archive).stream())
+                .flatMap(id -> observations.node(id).report().flatMap(AgentReport::archive).stream())
                 .flatMap(archive -> archive.backups().stream())
                 .map(ArchiveReport.Backup::endedAt)
                 .max(Comparator.naturalOrder())

@@ -17,7 +17,7 @@ import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.RolloutStarted;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.sync.SyncPolicy;
 import io.matriarch.protocol.spec.RestartPlan;
 import io.matriarch.protocol.spec.RestartScope;
@@ -34,18 +34,18 @@ import java.util.stream.Stream;
 public final class RestartPlanner {
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final RestartScope scope;
 
-    private RestartPlanner(ClusterState state, Observations seen, RestartScope scope) {
+    private RestartPlanner(ClusterState state, Observations observations, RestartScope scope) {
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.scope = scope;
     }
 
     /** Accepted without events if no instance needs a restart. */
     static Decision start(DecisionContext context, CommandDecider decider, RestartScope scope) {
-        var planner = new RestartPlanner(context.state(), context.seen(), scope);
+        var planner = new RestartPlanner(context.state(), context.observations(), scope);
         var refusal = ClusterCondition.withoutLeader(context.state()).or(planner::notReady);
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
@@ -84,7 +84,7 @@ public final class RestartPlanner {
 
     private Optional<String> problem(InstanceState instance) {
         var id = instance.id();
-        if (!seen.node(id).isAttached()) {
+        if (!observations.node(id).isAttached()) {
             return Optional.of("the agent of %s is unreachable".formatted(id));
         }
         if (parameters(id).isEmpty()) {
@@ -94,7 +94,7 @@ public final class RestartPlanner {
             return Optional.of("the primary %s is unhealthy".formatted(id));
         }
         if (!state.isLedBy(id)
-                && !(instance.membership() == Membership.JOINED && StandbyCondition.isInPlace(state, seen, instance))) {
+                && !(instance.membership() == Membership.JOINED && StandbyCondition.isAsDeclared(state, observations, instance))) {
             return Optional.of("%s is not streaming".formatted(id));
         }
         return parameters(id)
@@ -107,7 +107,7 @@ public final class RestartPlanner {
         var problems = new ArrayList<String>();
         var hosts = new TreeMap<ServerVersion, List<String>>();
         for (var id : state.instances().keySet()) {
-            var installed = Versions.installed(seen.node(id));
+            var installed = Versions.installed(observations.node(id));
             if (installed.isEmpty()) {
                 problems.add(
                         "the agent of %s has not reported the installed version: it is not upgraded yet, or `postgres --version` fails"
@@ -115,7 +115,7 @@ public final class RestartPlanner {
                 continue;
             }
             hosts.computeIfAbsent(installed.get(), _ -> new ArrayList<>()).add(id.value());
-            Versions.running(seen.node(id))
+            Versions.running(observations.node(id))
                     .filter(installed.get()::isBefore)
                     .ifPresent(running -> problems.add(
                             "%s runs %s, but %s is installed; to downgrade, use `matriarch restart --rolling`"
@@ -138,7 +138,7 @@ public final class RestartPlanner {
         inPlace.ifPresent(why -> warnings.add(
                 "%s is restarted as primary, so writes stop until it is back: %s".formatted(primary, why)));
         var synchronous = standbys()
-                .filter(standby -> standby.spec().mayAcknowledge())
+                .filter(standby -> standby.spec().mayBeSynchronous())
                 .map(InstanceState::id)
                 .toList();
         if (state.isQuorum() && synchronous.size() == 1 && (standbys.containsAll(synchronous) || isInScope(primary))) {
@@ -155,13 +155,13 @@ public final class RestartPlanner {
                 standbys,
                 Optional.of(primary).filter(this::isInScope),
                 inPlace.isPresent(),
-                Versions.installed(seen.node(primary)).filter(_ -> scope == RestartScope.OUTDATED),
+                Versions.installed(observations.node(primary)).filter(_ -> scope == RestartScope.OUTDATED),
                 warnings);
     }
 
     private Optional<String> whyInPlace() {
         var candidates = standbys()
-                .filter(standby -> new Standing(state, standby).asSynchronous().mayLead())
+                .filter(standby -> new HostEligibility(state, standby).asSynchronous().mayBePromoted())
                 .map(InstanceState::id)
                 .toList();
         if (candidates.isEmpty()) {
@@ -176,7 +176,7 @@ public final class RestartPlanner {
     }
 
     private boolean isInScope(InstanceId id) {
-        var isPending = parameters(id).filter(ParameterReport::waits).isPresent() || holdsParameters(id);
+        var isPending = parameters(id).filter(ParameterReport::awaitsRestart).isPresent() || holdsParameters(id);
         return switch (scope) {
             case ALL -> true;
             case PENDING -> isPending;
@@ -187,17 +187,17 @@ public final class RestartPlanner {
     }
 
     private boolean isOutdated(InstanceId id) {
-        return !Versions.running(seen.node(id)).equals(Versions.installed(seen.node(id)));
+        return !Versions.running(observations.node(id)).equals(Versions.installed(observations.node(id)));
     }
 
     private boolean holdsParameters(InstanceId id) {
         return parameters(id)
-                .filter(mine -> RolloutProgress.awaitsLowerValue(state, seen, mine))
+                .filter(mine -> RolloutProgress.awaitsLowerValue(state, observations, mine))
                 .isPresent();
     }
 
     private Optional<ParameterReport> parameters(InstanceId id) {
-        return seen.node(id).postgres().flatMap(PostgresReport::parameters);
+        return observations.node(id).postgres().flatMap(PostgresReport::parameters);
     }
 
     private Stream<InstanceState> standbys() {

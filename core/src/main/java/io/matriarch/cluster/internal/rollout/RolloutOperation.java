@@ -31,7 +31,7 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
                 .filter(rollout -> new RolloutOperation(context, rollout).isDue(now))
                 .map(rollout -> rollout.abandoned(
                         "the primary is unhealthy (timed out after %d minutes)"
-                                .formatted(RolloutProgress.PATIENCE.toMinutes()),
+                                .formatted(RolloutProgress.STEP_TIMEOUT.toMinutes()),
                         now));
     }
 
@@ -72,14 +72,14 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
     public Progress progress() {
         var last = rollout.turns().entrySet().stream()
                 .max(Comparator.comparing(turn -> turn.getValue().at()));
-        var unreachable = context.members(id -> !context.seen().node(id).isAttached());
+        var unreachable = context.members(id -> !context.observations().node(id).isAttached());
         var waitsFor = last.map(turn -> turn.getKey() + " to be back from its restart")
                 .orElse("every member to reload its parameters and to stream");
         return new Progress(
                 last.isPresent() ? "restarting" : "reloading",
                 rollout.lastStepAt(),
                 waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)),
-                context.deadline(rollout.lastStepAt(), RolloutProgress.PATIENCE),
+                context.deadline(rollout.lastStepAt(), RolloutProgress.STEP_TIMEOUT),
                 "it is aborted");
     }
 

@@ -23,7 +23,7 @@ import io.matriarch.protocol.event.RolloutCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.spec.RestartPlan;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,14 +48,14 @@ import java.util.stream.Stream;
 public final class RolloutProgress {
 
     /** An instance that is not back by then needs an operator. */
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
 
     /** One restart for the values that were raised, and one for those that were lowered. */
-    private static final int MOST_TURNS = 2;
+    private static final int MOST_RESTARTS = 2;
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
     private final DecisionContext context;
     private final CommandDecider decider;
@@ -64,7 +64,7 @@ public final class RolloutProgress {
     private RolloutProgress(DecisionContext context, CommandDecider decider, Leadership leader, Rollout rollout) {
         this.state = context.state();
         this.leader = leader;
-        this.seen = context.seen();
+        this.observations = context.observations();
         this.now = context.now();
         this.context = context;
         this.decider = decider;
@@ -81,10 +81,10 @@ public final class RolloutProgress {
         return failure()
                 .or(this::refusal)
                 .or(this::wrongVersion)
-                .map(this::giveUp)
+                .map(this::abort)
                 .or(() -> missing().map(this::await))
                 .or(this::nextStandby)
-                .or(this::leaderAtLast)
+                .or(this::primaryLast)
                 .orElseGet(() -> List.of(new RolloutCompleted(
                         rollout.operation(),
                         rollout.turns().entrySet().stream()
@@ -132,7 +132,7 @@ public final class RolloutProgress {
                 .flatMap(planned -> instances()
                         .map(InstanceState::id)
                         .filter(this::isOwedARestart)
-                        .flatMap(id -> Versions.installed(seen.node(id))
+                        .flatMap(id -> Versions.installed(observations.node(id))
                                 .filter(installed -> !installed.equals(planned))
                                 .map(installed ->
                                         "%s now has PostgreSQL %s installed, not %s".formatted(id, installed, planned))
@@ -147,7 +147,7 @@ public final class RolloutProgress {
                 .filter(plan -> switch (plan.scope()) {
                     case ALL -> !rollout.turns().containsKey(id);
                     case PENDING -> parameters(id).isEmpty();
-                    case OUTDATED -> !Versions.running(seen.node(id)).equals(plan.version());
+                    case OUTDATED -> !Versions.running(observations.node(id)).equals(plan.version());
                 })
                 .isPresent();
     }
@@ -182,11 +182,11 @@ public final class RolloutProgress {
     private boolean isBack(InstanceState instance) {
         return instance.task().isEmpty()
                 && parameters(instance.id()).isPresent()
-                && (state.isLedBy(instance.id()) || StandbyCondition.isInPlace(state, seen, instance));
+                && (state.isLedBy(instance.id()) || StandbyCondition.isAsDeclared(state, observations, instance));
     }
 
     private String describe(InstanceId id) {
-        var node = seen.node(id);
+        var node = observations.node(id);
         if (!node.isAttached()) {
             return "its agent is unreachable";
         }
@@ -197,13 +197,13 @@ public final class RolloutProgress {
     }
 
     private Optional<List<ClusterEvent>> nextStandby() {
-        var leaderIsThrough =
-                parameters(leader.instance()).filter(this::isThrough).isPresent();
+        var primaryHasApplied =
+                parameters(leader.instance()).filter(this::isApplied).isPresent();
         return instances()
                 .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
                 .filter(instance -> parameters(instance.id())
                         .filter(mine ->
-                                isOwedARestart(instance.id()) || mine.waits() || (leaderIsThrough && !isThrough(mine)))
+                                isOwedARestart(instance.id()) || mine.awaitsRestart() || (primaryHasApplied && !isApplied(mine)))
                         .isPresent())
                 .findFirst()
                 .map(instance -> restartStandby(instance.id()));
@@ -217,7 +217,7 @@ public final class RolloutProgress {
     }
 
     private boolean awaitsAdmissionBeside(InstanceId next) {
-        var others = context.members(id -> !id.equals(next) && Streaming.isConfirmed(state, seen, id));
+        var others = context.members(id -> !id.equals(next) && Streaming.isConfirmed(state, observations, id));
         return NeededStandbys.awaitAdmission(context, others, rollout.lastStepAt());
     }
 
@@ -233,7 +233,7 @@ public final class RolloutProgress {
                 .filter(other -> !other.equals(id) && !state.isLedBy(other))
                 .toList();
         var streaming = others.stream()
-                .filter(other -> Streaming.isConfirmed(state, seen, other))
+                .filter(other -> Streaming.isConfirmed(state, observations, other))
                 .count();
         var needed = state.isQuorum() ? Math.max(1, state.standbys().acknowledgements()) : 1;
         return streaming >= Math.min(needed, others.size());
@@ -243,7 +243,7 @@ public final class RolloutProgress {
      * A switchover takes a fraction of the time of a restart, and clients of a pooler do not notice it. The primary is
      * restarted in place only if no standby has the parameters.
      */
-    private Optional<List<ClusterEvent>> leaderAtLast() {
+    private Optional<List<ClusterEvent>> primaryLast() {
         if (isDone(leader.instance())) {
             return Optional.empty();
         }
@@ -252,12 +252,12 @@ public final class RolloutProgress {
         }
         var successors = instances()
                 .filter(instance -> !state.isLedBy(instance.id())
-                        && new Standing(state, instance).asSynchronous().mayLead())
+                        && new HostEligibility(state, instance).asSynchronous().mayBePromoted())
                 .map(InstanceState::id)
-                .filter(id -> Streaming.isConfirmed(state, seen, id))
+                .filter(id -> Streaming.isConfirmed(state, observations, id))
                 .filter(this::isDone)
                 .sorted(Comparator.comparing(
-                                (InstanceId id) -> seen.node(id).position().orElse(Lsn.ZERO))
+                                (InstanceId id) -> observations.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
         if (successors.isEmpty()
@@ -266,7 +266,7 @@ public final class RolloutProgress {
         }
         if (successors.isEmpty()) {
             return Optional.of(
-                    seen.key() instanceof LeaderKey.Unknown(var why)
+                    observations.key() instanceof LeaderKey.Unknown(var why)
                             ? await("etcd is unreachable, so %s could not reacquire the leader key after a restart: %s"
                                     .formatted(leader.instance(), why))
                             : restart(leader.instance()));
@@ -275,31 +275,31 @@ public final class RolloutProgress {
                 .map(RestartPlan::title)
                 .orElseGet(() -> "%s requires a restart of %s, the last instance with a pending restart"
                         .formatted(waiting(), leader.instance()));
-        var best = carriedOut(new ClusterCommand.Switchover(Optional.empty()), reason);
+        var best = run(new ClusterCommand.Switchover(Optional.empty()), reason);
         return Optional.of(
-                best.stream().allMatch(event -> leadsTo(successors, event))
+                best.stream().allMatch(event -> promotesOneOf(successors, event))
                         ? best
-                        : carriedOut(new ClusterCommand.Switchover(Optional.of(successors.getFirst())), reason));
+                        : run(new ClusterCommand.Switchover(Optional.of(successors.getFirst())), reason));
     }
 
     private boolean isDone(InstanceId id) {
-        return parameters(id).filter(this::isThrough).isPresent() && !isOwedARestart(id);
+        return parameters(id).filter(this::isApplied).isPresent() && !isOwedARestart(id);
     }
 
-    private static boolean leadsTo(List<InstanceId> successors, ClusterEvent event) {
+    private static boolean promotesOneOf(List<InstanceId> successors, ClusterEvent event) {
         return !(event instanceof SwitchoverStarted started) || successors.contains(started.to());
     }
 
     private List<ClusterEvent> restart(InstanceId id) {
         var turn = Optional.ofNullable(rollout.turns().get(id));
-        if (turn.filter(before -> before.times() >= MOST_TURNS).isPresent()) {
-            return giveUp("%s still %s after it was restarted"
+        if (turn.filter(before -> before.times() >= MOST_RESTARTS).isPresent()) {
+            return abort("%s still %s after it was restarted"
                     .formatted(id, isOwedARestart(id) ? "runs its old version" : "has a pending restart"));
         }
         var names = parameters(id)
-                .map(mine -> String.join(", ", mine.waits() ? mine.pending().keySet() : mine.held()))
+                .map(mine -> String.join(", ", mine.awaitsRestart() ? mine.pending().keySet() : mine.held()))
                 .orElse("");
-        return carriedOut(
+        return run(
                 new ClusterCommand.Restart(id),
                 rollout.restart()
                         .map(RestartPlan::title)
@@ -312,7 +312,7 @@ public final class RolloutProgress {
                 .orElse("");
     }
 
-    private List<ClusterEvent> carriedOut(ClusterCommand command, String reason) {
+    private List<ClusterEvent> run(ClusterCommand command, String reason) {
         return switch (decider.decideAutomatic(context, command, reason)) {
             case Decision.Accepted accepted -> accepted.events();
             case Decision.Refused refused -> await(refused.refusal().sentence());
@@ -323,10 +323,10 @@ public final class RolloutProgress {
     private List<ClusterEvent> await(String what) {
         return !new RolloutOperation(context, rollout).isDue(now)
                 ? List.of()
-                : giveUp("%s (timed out after %d minutes)".formatted(what, PATIENCE.toMinutes()));
+                : abort("%s (timed out after %d minutes)".formatted(what, STEP_TIMEOUT.toMinutes()));
     }
 
-    private List<ClusterEvent> giveUp(String why) {
+    private List<ClusterEvent> abort(String why) {
         return List.of(rollout.abandoned(why, now));
     }
 
@@ -336,20 +336,20 @@ public final class RolloutProgress {
 
     /** Present for a reachable server that runs. */
     private Optional<ParameterReport> parameters(InstanceId id) {
-        return Optional.of(seen.node(id))
+        return Optional.of(observations.node(id))
                 .filter(NodeView::isAttached)
                 .flatMap(NodeView::postgres)
                 .flatMap(PostgresReport::parameters);
     }
 
-    private boolean isThrough(ParameterReport parameters) {
-        return !parameters.waits() && !awaitsLowerValue(state, seen, parameters);
+    private boolean isApplied(ParameterReport parameters) {
+        return !parameters.awaitsRestart() && !awaitsLowerValue(state, observations, parameters);
     }
 
     /** No restart changes what a standby keeps because of an external upstream, or of ALTER SYSTEM on the primary. */
-    public static boolean awaitsLowerValue(ClusterState state, Observations seen, ParameterReport standby) {
+    public static boolean awaitsLowerValue(ClusterState state, Observations observations, ParameterReport standby) {
         var primary = state.leader()
-                .flatMap(leader -> seen.node(leader.instance()).postgres())
+                .flatMap(leader -> observations.node(leader.instance()).postgres())
                 .flatMap(PostgresReport::parameters)
                 .orElse(ParameterReport.NONE);
         return !state.isStandby() && !standby.held().stream().allMatch(primary::keepsOverride);

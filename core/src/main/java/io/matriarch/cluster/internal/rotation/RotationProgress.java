@@ -5,7 +5,7 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
 import io.matriarch.failover.Observations;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.agent.StandbyName;
@@ -36,25 +36,25 @@ public final class RotationProgress {
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final PasswordRotation.Step step;
 
-    private RotationProgress(ClusterState state, Observations seen, PasswordRotation.Step step) {
+    private RotationProgress(ClusterState state, Observations observations, PasswordRotation.Step step) {
         this.state = state;
-        this.seen = seen;
+        this.observations = observations;
         this.step = step;
     }
 
-    public static Decision start(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
-        var refusal = refusal(state, seen);
+    public static Decision start(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+        var refusal = refusal(state, observations);
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
         var roles = new ArrayList<>(
-                List.of(new RoleName("postgres"), state.settings().inside().replicationRole()));
+                List.of(new RoleName("postgres"), state.settings().databaseSettings().replicationRole()));
         var monitor = MetricsSpec.ROLE.name();
         var kept = whyMonitorIsKept(state);
-        if (state.settings().around().metrics().isPresent() && kept.isEmpty()) {
+        if (state.settings().sidecars().metrics().isPresent() && kept.isEmpty()) {
             roles.add(monitor);
         }
         var operation = ids.next();
@@ -63,16 +63,16 @@ public final class RotationProgress {
                 Optional.of(operation), List.of(new PasswordRotationStarted(operation, roles, note, now)));
     }
 
-    private static Optional<Refusal> refusal(ClusterState state, Observations seen) {
+    private static Optional<Refusal> refusal(ClusterState state, Observations observations) {
         if (state.isStandby()) {
             return Optional.of(new Refusal.NotReady(
                     state.name(),
                     "it is a standby cluster of %s, whose passwords it has"
                             .formatted(state.upstream().orElseThrow())));
         }
-        var writable = ClusterCondition.isCalm(state)
+        var writable = ClusterCondition.hasStablePrimary(state)
                 && state.leader()
-                        .flatMap(leader -> seen.node(leader.instance()).word())
+                        .flatMap(leader -> observations.node(leader.instance()).currentReport())
                         .filter(AgentReport::servesWrites)
                         .isPresent();
         return writable
@@ -89,13 +89,13 @@ public final class RotationProgress {
         if (settings.role(monitor).filter(role -> role.passwordRevision() > 0).isPresent()) {
             return Optional.of("the inventory declares it");
         }
-        if (settings.around().metrics().isEmpty()) {
+        if (settings.sidecars().metrics().isEmpty()) {
             return Optional.empty();
         }
-        var pooled = settings.around().pooler().stream()
+        var pooled = settings.sidecars().pooler().stream()
                 .flatMap(pooler -> pooler.users().stream())
                 .anyMatch(user -> user.name().equals(monitor));
-        if (pooled || settings.askers().containsValue(monitor)) {
+        if (pooled || settings.poolerAuthUsers().containsValue(monitor)) {
             return Optional.of("PgBouncer logs in with it");
         }
         return state.instances().values().stream()
@@ -109,7 +109,7 @@ public final class RotationProgress {
     public static Optional<ClusterEvent> event(DecisionContext context, Leadership leader) {
         return RotationOperation.in(context)
                 .findFirst()
-                .flatMap(rotation -> new RotationProgress(context.state(), context.seen(), rotation.step())
+                .flatMap(rotation -> new RotationProgress(context.state(), context.observations(), rotation.step())
                         .next(leader.instance(), rotation.isDue(context.now()), context.now()));
     }
 
@@ -167,14 +167,14 @@ public final class RotationProgress {
     }
 
     private boolean hasConfirmed(InstanceId id) {
-        return contents(id).flatMap(ContentsReport::passwords).equals(Optional.of(step.mark()));
+        return contents(id).flatMap(DatabaseObjectsReport::passwords).equals(Optional.of(step.mark()));
     }
 
     private Optional<String> failureOn(InstanceId primary) {
         return contents(primary).stream()
                 .flatMap(contents -> contents.shortfalls().stream())
                 .filter(shortfall -> step.roles().stream().anyMatch(role -> shortfall.isOf("role " + role)))
-                .map(ContentsReport.Shortfall::sentence)
+                .map(DatabaseObjectsReport.Shortfall::sentence)
                 .findFirst();
     }
 
@@ -186,11 +186,11 @@ public final class RotationProgress {
                 .anyMatch(link -> StandbyName.isOf(id, link.applicationName()));
     }
 
-    private Optional<ContentsReport> contents(InstanceId id) {
+    private Optional<DatabaseObjectsReport> contents(InstanceId id) {
         return server(id).flatMap(PostgresReport::parameters).flatMap(ParameterReport::contents);
     }
 
     private Optional<PostgresReport> server(InstanceId id) {
-        return seen.node(id).word().map(AgentReport::postgres);
+        return observations.node(id).currentReport().map(AgentReport::postgres);
     }
 }

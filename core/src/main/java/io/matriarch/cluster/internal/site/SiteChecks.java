@@ -1,11 +1,11 @@
 package io.matriarch.cluster.internal.site;
 
-import io.matriarch.cluster.internal.common.DurabilitySentences;
+import io.matriarch.cluster.internal.common.DurabilityMessages;
 import io.matriarch.protocol.agent.AgentReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.internal.host.Software;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRole;
@@ -76,7 +76,7 @@ record SiteChecks(SiteView view) {
             reasons.add("WAL replay on %s is delayed, paused or blocked by a query".formatted(view.leader()));
         }
         view.context()
-                .seen()
+                .observations()
                 .node(view.leader())
                 .storage()
                 .damage()
@@ -88,7 +88,7 @@ record SiteChecks(SiteView view) {
         var software =
                 view.state().instance(view.leader()).orElseThrow().hostOrNone().software();
         software.ignoring(Software.Missing.LIBRARY)
-                .unlikeItsData()
+                .differencesFromItsData()
                 .forEach(what -> reasons.add(view.leader() + " " + what + " (docs/patching.md)"));
         var streaming = view.context().members(view::streams);
         new SiteSteps(view)
@@ -144,10 +144,10 @@ record SiteChecks(SiteView view) {
     /** What a planned switch changes for this cluster, apart from its role. */
     List<String> plan() {
         var state = view.state();
-        var around = state.settings().around();
+        var around = state.settings().sidecars();
         var notes = new ArrayList<String>();
         if (state.isStandby()) {
-            Standing.of(state, view.leader())
+            HostEligibility.of(state, view.leader())
                     .finding()
                     .ifPresent(what -> notes.add("warning: %s %s".formatted(view.leader(), what)));
             notes.add(
@@ -156,7 +156,7 @@ record SiteChecks(SiteView view) {
                                     .formatted(state.name())
                             : "%s declares no backups, so none are taken while it is writable".formatted(state.name()));
             notes.add("the inventory of %s then applies: its parameters, users and access rules, and %s"
-                    .formatted(state.name(), DurabilitySentences.mode(state.settings())));
+                    .formatted(state.name(), DurabilityMessages.mode(state.settings())));
             return notes;
         }
         var holds = around.pooler().isPresent()

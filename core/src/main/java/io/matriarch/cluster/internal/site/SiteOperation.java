@@ -111,7 +111,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
         return switch (running.phase()) {
             case CHECKPOINT, STOPPING ->
                 Optional.of(
-                        Ending.atOnce("no commit" + steps.left(running), steps.cancelled(running, Ending.BY_OPERATOR)));
+                        Ending.atOnce("no commit" + steps.sideEffects(running), steps.cancelled(running, Ending.BY_OPERATOR)));
             case REJOINING ->
                 Optional.of(Ending.atOnce(
                         "nothing" + standby + ", and its members go on connecting",
@@ -182,7 +182,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
         var since = context.state()
                 .leader()
                 .filter(_ -> running.phase() == SiteSwitch.Phase.STOPPING)
-                .map(leader -> context.seen().node(leader.instance()).contact().since())
+                .map(leader -> context.observations().node(leader.instance()).contact().since())
                 .filter(running.since()::isBefore)
                 .orElse(running.since());
         return context.deadline(since, limit(running, context));

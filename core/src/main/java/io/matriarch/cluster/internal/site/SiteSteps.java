@@ -1,6 +1,6 @@
 package io.matriarch.cluster.internal.site;
 
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.failover.FailoverDecision;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.cluster.Membership;
@@ -46,7 +46,7 @@ record SiteSteps(SiteView view) {
 
     ClusterEvent advance(SiteSwitch running, Phase phase, String summary) {
         var epoch = phase == Phase.STOPPING
-                ? view.context().seen().nextAfter(view.state().epoch())
+                ? view.context().observations().nextAfter(view.state().epoch())
                 : view.state().epoch();
         return new SiteSwitchAdvanced(running.next(phase, epoch, view.now()), summary, view.now());
     }
@@ -61,13 +61,13 @@ record SiteSteps(SiteView view) {
 
     /** Ends a switch that has issued no token. */
     ClusterEvent cancelled(SiteSwitch running, String why) {
-        return aborted(running, why + left(running));
+        return aborted(running, why + sideEffects(running));
     }
 
     /** The side effects of such a switch, to be appended to a reason. */
-    String left(SiteSwitch running) {
+    String sideEffects(SiteSwitch running) {
         return STAYS_WRITABLE
-                + (running.phase() == Phase.STOPPING ? ", but " + Endings.afterShutdown(view.leader()) : "");
+                + (running.phase() == Phase.STOPPING ? ", but " + OperationEndings.afterShutdown(view.leader()) : "");
     }
 
     ClusterEvent role(SiteRecord record, String reason) {
@@ -93,7 +93,7 @@ record SiteSteps(SiteView view) {
 
     List<ClusterEvent> fence(SiteRecord theirs) {
         var why = "%s has been promoted".formatted(view.peer());
-        var events = new ArrayList<>(Endings.endOfWrites(view.context(), why));
+        var events = new ArrayList<>(OperationEndings.endOfWrites(view.context(), why));
         view.state().siteSwitch().ifPresent(running -> events.add(aborted(running, why)));
         events.add(role(
                 SiteRecord.of(theirs.generation(), SiteRole.FENCED),
@@ -157,7 +157,7 @@ record SiteSteps(SiteView view) {
                         view.now()),
                 advance(running, Phase.PROMOTING, "promoting " + view.leader()),
                 leaderChange(view.leader(), "this site becomes writable", synchronous(view.leader(), complete))
-                        .having(Optional.of(
+                        .withSharedWal(Optional.of(
                                 new SharedWal(view.state().epoch(), token.timeline(), token.end()).with(complete)))
                         .losing(PossibleLoss.NONE));
     }
@@ -202,16 +202,16 @@ record SiteSteps(SiteView view) {
      * The synchronous set in quorum mode: the standbys in {@code there}, or else all that could join, so that commits
      * wait for the first.
      */
-    Optional<StandbySet> synchronous(InstanceId primary, List<InstanceId> there) {
+    Optional<StandbySet> synchronous(InstanceId primary, List<InstanceId> available) {
         var state = view.state();
         var all = state.instances().values().stream()
                 .filter(member -> !member.id().equals(primary)
-                        && member.spec().mayAcknowledge()
+                        && member.spec().mayBeSynchronous()
                         && member.membership() != Membership.EXPECTED)
                 .map(InstanceState::id)
                 .toList();
         var direct = all.stream()
-                .filter(there::contains)
+                .filter(available::contains)
                 .filter(id -> state.instance(id)
                         .orElseThrow()
                         .spec()
@@ -225,7 +225,7 @@ record SiteSteps(SiteView view) {
     }
 
     FailoverStarted leaderChange(InstanceId to, String reason, Optional<StandbySet> standbys) {
-        return new FailoverDecision(view.state(), view.context().seen(), view.now())
+        return new FailoverDecision(view.state(), view.context().observations(), view.now())
                 .ofSite(view.context().ids().next(), to, reason, standbys);
     }
 }

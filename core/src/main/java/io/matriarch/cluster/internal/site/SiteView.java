@@ -16,7 +16,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.protocol.internal.site.SitePair;
 import io.matriarch.protocol.internal.site.SiteRecord;
@@ -66,7 +66,7 @@ record SiteView(DecisionContext context) {
     }
 
     Optional<AgentReport> report(InstanceId id) {
-        return context.seen().node(id).word();
+        return context.observations().node(id).currentReport();
     }
 
     Optional<PostgresReport> server(InstanceId id) {
@@ -132,9 +132,9 @@ record SiteView(DecisionContext context) {
     boolean isSteady() {
         return state().change().isEmpty()
                 && state().suspicion().isEmpty()
-                && !(context.seen().key() instanceof LeaderKey.Unknown)
+                && !(context.observations().key() instanceof LeaderKey.Unknown)
                 && report(leader())
-                        .filter(report -> LeaderCondition.leads(state(), report)
+                        .filter(report -> LeaderCondition.serves(state(), report)
                                 && report.heldEpoch().equals(Optional.of(state().epoch())))
                         .isPresent();
     }
@@ -185,7 +185,7 @@ record SiteView(DecisionContext context) {
     List<InstanceId> candidates() {
         return state().instances().values().stream()
                 .filter(member -> !state().isLedBy(member.id())
-                        && member.spec().mayLead()
+                        && member.spec().mayBePromoted()
                         && member.membership() == Membership.JOINED
                         && member.task().isEmpty())
                 .map(InstanceState::id)
@@ -193,7 +193,7 @@ record SiteView(DecisionContext context) {
     }
 
     boolean streams(InstanceId id) {
-        return Streaming.isConfirmed(state(), context.seen(), id);
+        return Streaming.isConfirmed(state(), context.observations(), id);
     }
 
     boolean hasReceived(InstanceId id, SiteToken token) {
@@ -215,16 +215,16 @@ record SiteView(DecisionContext context) {
 
     Stream<InstanceId> promotable() {
         return state().instances().values().stream()
-                .filter(member -> new Standing(state(), member).asCandidate().mayLead()
+                .filter(member -> new HostEligibility(state(), member).asCandidate().mayBePromoted()
                         && member.task().isEmpty())
                 .map(InstanceState::id)
                 .filter(id -> report(id).filter(SiteView::couldLead).isPresent()
-                        && context.seen().node(id).isRunningStandby());
+                        && context.observations().node(id).isRunningStandby());
     }
 
     /** The age of the last replayed commit says nothing here: it grows on every member once the other site has stopped writing. */
     private static boolean couldLead(AgentReport report) {
-        return !report.couldNotLead() || report.ailment().equals(Optional.of(AgentReport.Ailment.FAR_BEHIND));
+        return !report.cannotBePromoted() || report.ailment().equals(Optional.of(AgentReport.HealthCondition.FAR_BEHIND));
     }
 
     /** The leader, unless a former one has come back on a later timeline or with more WAL. */
@@ -235,7 +235,7 @@ record SiteView(DecisionContext context) {
         return promotable()
                 .filter(id -> !streams(id)
                         && hasOwnData(id)
-                        && context.seen().node(id).storage().damage().isEmpty()
+                        && context.observations().node(id).storage().damage().isEmpty()
                         && byPosition.compare(id, leader()) > 0)
                 .max(byPosition)
                 .orElseGet(this::leader);

@@ -24,8 +24,8 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
                 .map(fallback -> new FirstClone(context, upgrade, fallback));
     }
 
-    /** In an offline phase: only {@link #giveUp} takes a cluster offline after the fallback has served its clients. */
-    static boolean wasGivenUp(MajorUpgrade upgrade) {
+    /** In an offline phase: only {@link #abandonFallback} takes a cluster offline after the fallback has served its clients. */
+    static boolean wasFallbackAbandoned(MajorUpgrade upgrade) {
         return upgrade.plan().fallback().equals(Optional.of(upgrade.pooler()));
     }
 
@@ -44,17 +44,17 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
     }
 
     ClusterEvent cleanup() {
-        return new UpgradeMove(context.state(), UpgradePhase.CLOSING)
+        return new UpgradeTransition(context.state(), UpgradePhase.CLOSING)
                 .order(List.of(fallback), UpgradeStep.CLEAN)
                 .at(context.now(), "cleaning up on " + fallback);
     }
 
     /** Has the upgraded data put back. {@link UpgradeRollback} then starts the newest of them, unless the fallback has returned. */
-    Optional<Ending> giveUp() {
+    Optional<Ending> abandonFallback() {
         var state = context.state();
         var others = context.members(id -> !id.equals(fallback));
         var servers = others.stream()
-                .flatMap(id -> context.seen().node(id).word().stream())
+                .flatMap(id -> context.observations().node(id).currentReport().stream())
                 .map(AgentReport::postgres)
                 .toList();
         if (!state.isLedBy(fallback)
@@ -64,12 +64,12 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
                 || servers.stream().anyMatch(server -> server.system().equals(state.system()))) {
             return Optional.empty();
         }
-        var move = new UpgradeMove(state, UpgradePhase.RESTARTING)
+        var move = new UpgradeTransition(state, UpgradePhase.RESTARTING)
                 .as(context.ids().next())
-                .inNextEpoch(context.seen())
+                .inNextEpoch(context.observations())
                 .hold(others)
                 .order(others, UpgradeStep.LINK)
-                .ledBy(
+                .withPrimary(
                         fallback,
                         upgrade.oldSystem(),
                         upgrade.plan().from(),
@@ -77,9 +77,9 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
                 .at(
                         context.now(),
                         "putting the data of PostgreSQL %s back: %s"
-                                .formatted(upgrade.plan().to(), LostHosts.word(context)));
+                                .formatted(upgrade.plan().to(), LostHosts.operatorStatement(context)));
         var reachable = others.stream()
-                .filter(id -> context.seen().node(id).word().isPresent())
+                .filter(id -> context.observations().node(id).currentReport().isPresent())
                 .toList();
         var mayBeAlone = reachable.stream()
                 .anyMatch(id -> LostHosts.synchronousAmong(state, id, reachable).isEmpty());

@@ -5,10 +5,10 @@ import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.cluster.internal.common.ClusterCondition;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.NeededStandbys;
-import io.matriarch.cluster.internal.common.Relays;
+import io.matriarch.cluster.internal.common.CascadingReplication;
 import io.matriarch.cluster.internal.common.StandbyCondition;
 import io.matriarch.failover.Observations;
 import io.matriarch.lease.LeaderWatch.LeaderKey;
@@ -20,7 +20,7 @@ import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.MajorUpgradeStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -35,7 +35,7 @@ import java.util.function.Function;
 public final class MajorUpgradeDecider {
 
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
     private final IdGenerator ids;
     private final DecisionContext context;
@@ -43,7 +43,7 @@ public final class MajorUpgradeDecider {
 
     private MajorUpgradeDecider(DecisionContext context, CommandDecider decider) {
         this.state = context.state();
-        this.seen = context.seen();
+        this.observations = context.observations();
         this.now = context.now();
         this.ids = context.ids();
         this.context = context;
@@ -67,24 +67,24 @@ public final class MajorUpgradeDecider {
     /** What keeps the cluster from going offline now, a reason each. */
     static List<String> obstacles(DecisionContext context, CommandDecider decider) {
         var state = context.state();
-        var seen = context.seen();
+        var observations = context.observations();
         var reasons = new ArrayList<String>();
         decider.refusal(context.asPreview(),
                         Requested.UPGRADE,
                         other -> !(other instanceof UpgradeOperation))
                 .map(refusal -> refusal instanceof Refusal.NotReady(var _, var why, var _) ? why : refusal.sentence())
                 .ifPresent(reasons::add);
-        if (seen.key() instanceof LeaderKey.Unknown) {
+        if (observations.key() instanceof LeaderKey.Unknown) {
             reasons.add("etcd is unreachable");
         }
         for (var instance : state.instances().values()) {
-            if (seen.node(instance.id()).word().isEmpty()) {
+            if (observations.node(instance.id()).currentReport().isEmpty()) {
                 reasons.add("the agent of %s is unreachable".formatted(instance.id()));
-            } else if (!state.isLedBy(instance.id()) && !StandbyCondition.isInPlace(state, seen, instance)) {
+            } else if (!state.isLedBy(instance.id()) && !StandbyCondition.isAsDeclared(state, observations, instance)) {
                 reasons.add(instance.id() + " does not stream");
             }
         }
-        if (reasons.isEmpty() && !ClusterCondition.isAllWell(state, seen)) {
+        if (reasons.isEmpty() && !ClusterCondition.isAllHealthy(state, observations)) {
             reasons.add("its primary is unhealthy, or a standby has not joined");
         }
         return reasons;
@@ -101,7 +101,7 @@ public final class MajorUpgradeDecider {
         }
         var primary = state.leader().orElseThrow().instance();
         var from =
-                seen.node(primary).postgres().flatMap(PostgresReport::version).map(MajorUpgradeDecider::major);
+                observations.node(primary).postgres().flatMap(PostgresReport::version).map(MajorUpgradeDecider::major);
         if (from.isEmpty()) {
             return notReady(primary + " has not reported its version yet");
         }
@@ -152,7 +152,7 @@ public final class MajorUpgradeDecider {
                         "%s cannot be the fallback: that takes a standby that is eligible for promotion, is not delayed, and has no standby streaming from it"
                                 .formatted(id)));
         if (NeededStandbys.areRequired(state)
-                && plan.fallback().filter(id -> !leavesAnAcknowledger(id)).isPresent()) {
+                && plan.fallback().filter(id -> !leavesSyncStandby(id)).isPresent()) {
             reasons.add(
                     "with pg_rpo 0 writes need a synchronous standby besides the fallback; add one, or upgrade with --no-fallback");
         }
@@ -166,21 +166,21 @@ public final class MajorUpgradeDecider {
                 .toList()
                 .reversed();
         return candidates.stream()
-                .filter(this::leavesAnAcknowledger)
+                .filter(this::leavesSyncStandby)
                 .findFirst()
                 .or(() -> candidates.stream().findFirst());
     }
 
     private boolean mayBeFallback(InstanceState instance) {
         return !state.isLedBy(instance.id())
-                && new Standing(state, instance).asCandidate().mayLead()
+                && new HostEligibility(state, instance).asCandidate().mayBePromoted()
                 && instance.spec().delay().isEmpty()
                 && state.instances().keySet().stream()
-                        .flatMap(id -> Relays.of(state, id).stream())
+                        .flatMap(id -> CascadingReplication.upstreamOf(state, id).stream())
                         .noneMatch(relay -> relay.id().equals(instance.id()));
     }
 
-    private boolean leavesAnAcknowledger(InstanceId fallback) {
+    private boolean leavesSyncStandby(InstanceId fallback) {
         return !state.standbys().without(fallback).isEmpty();
     }
 
@@ -208,7 +208,7 @@ public final class MajorUpgradeDecider {
         var isEarly = upgrade.phase() != UpgradePhase.UNCONFIRMED;
         if (isEarly
                 && (fallback.isEmpty()
-                        || context.members(id -> !seen.node(id).isAttached()).isEmpty())) {
+                        || context.members(id -> !observations.node(id).isAttached()).isEmpty())) {
             return new Decision.Refused(busy(upgrade));
         }
         if (!fallback.isEmpty() && !context.primaryServes()) {
@@ -216,7 +216,7 @@ public final class MajorUpgradeDecider {
                     .formatted(upgrade.plan().to()));
         }
         var operation = isEarly ? upgrade.operation() : ids.next();
-        var event = new UpgradeMove(state, isEarly ? upgrade.phase() : UpgradePhase.CONFIRMING)
+        var event = new UpgradeTransition(state, isEarly ? upgrade.phase() : UpgradePhase.CONFIRMING)
                 .as(operation)
                 .order(fallback, UpgradeStep.LINK)
                 .at(now, "confirmed" + (fallback.isEmpty() ? "" : "; upgrading the fallback " + fallback.getFirst()));
@@ -225,7 +225,7 @@ public final class MajorUpgradeDecider {
 
     private Decision rollBack(MajorUpgrade upgrade) {
         var rollback = new UpgradeRollback(context, upgrade);
-        return rollback.obstacle().map(this::notReady).orElseGet(() -> Endings.accepted(rollback.start()));
+        return rollback.obstacle().map(this::notReady).orElseGet(() -> OperationEndings.accepted(rollback.start()));
     }
 
     private Decision notReady(String why) {

@@ -4,7 +4,7 @@ import io.matriarch.cluster.Reaction;
 import io.matriarch.cluster.internal.CommandDecider;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.common.ClusterCondition;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.drain.Drain;
@@ -50,7 +50,7 @@ public final class MajorUpgradeProgress {
     private final ClusterState state;
     private final MajorUpgrade upgrade;
     private final UpgradePlan plan;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
     private final IdGenerator ids;
     private final DecisionContext context;
@@ -59,7 +59,7 @@ public final class MajorUpgradeProgress {
         this.state = context.state();
         this.upgrade = state.majorUpgrade().orElseThrow();
         this.plan = upgrade.plan();
-        this.seen = context.seen();
+        this.observations = context.observations();
         this.now = context.now();
         this.ids = context.ids();
         this.context = context;
@@ -88,7 +88,7 @@ public final class MajorUpgradeProgress {
         if (phase == UpgradePhase.STOPPING) {
             var primary = state.majorUpgrade().orElseThrow().plan().primary();
             return Optional.of(
-                    new OfflineUpgrade(context).giveUp(why + "; " + Endings.afterShutdown(primary)));
+                    new OfflineUpgrade(context).abortBeforeUpgrade(why + "; " + OperationEndings.afterShutdown(primary)));
         }
         return phase == UpgradePhase.UPGRADING || phase == UpgradePhase.LINKING
                 ? Optional.of(new OfflineUpgrade(context).abort(why))
@@ -185,7 +185,7 @@ public final class MajorUpgradeProgress {
         return new StandbyReaders(new Drain(context, upgrade.operation(), plan.primary()), upgrade.since())
                 .then(
                         List.of(move(UpgradePhase.STOPPING)
-                                .inNextEpoch(seen)
+                                .inNextEpoch(observations)
                                 .hold(List.of(plan.primary()))
                                 .at(now, "pausing the pooler and shutting down " + plan.primary())),
                         this::refuse);
@@ -230,7 +230,7 @@ public final class MajorUpgradeProgress {
 
     /** A step for the current primary: after a failover the new primary gets it. Its failure does not stop the upgrade. */
     private List<ClusterEvent> onLeader(
-            UpgradeStep step, Function<UnaryOperator<UpgradeMove>, List<ClusterEvent>> next) {
+            UpgradeStep step, Function<UnaryOperator<UpgradeTransition>, List<ClusterEvent>> next) {
         var leader = state.leader().orElseThrow().instance();
         var result = upgrade.result(leader, step);
         if (result.isPresent()) {
@@ -247,15 +247,15 @@ public final class MajorUpgradeProgress {
                         .at(now, "%s moves to the new primary %s".formatted(step.word(), leader)));
     }
 
-    private List<ClusterEvent> updateExtensions(UnaryOperator<UpgradeMove> noting) {
+    private List<ClusterEvent> updateExtensions(UnaryOperator<UpgradeTransition> noting) {
         return List.of(noting.apply(move(UpgradePhase.EXTENSIONS))
                 .order(List.of(state.leader().orElseThrow().instance()), UpgradeStep.EXTENSIONS)
                 .at(now, "updating extensions"));
     }
 
-    private List<ClusterEvent> backUp(UnaryOperator<UpgradeMove> noting) {
+    private List<ClusterEvent> backUp(UnaryOperator<UpgradeTransition> noting) {
         var move = noting.apply(move(UpgradePhase.BACKUP));
-        if (state.settings().around().backups().isEmpty()) {
+        if (state.settings().sidecars().backups().isEmpty()) {
             return List.of(move.at(now, "no backup is taken: the inventory declares none"));
         }
         if (ownsNoRepository()) {
@@ -268,7 +268,7 @@ public final class MajorUpgradeProgress {
 
     private boolean ownsNoRepository() {
         return state.leader()
-                .map(leader -> ClusterCondition.archives(state, seen).get(leader.instance()))
+                .map(leader -> ClusterCondition.archives(state, observations).get(leader.instance()))
                 .filter(archive ->
                         archive.unarchived().isPresent() && archive.trouble().isPresent())
                 .isPresent();
@@ -279,7 +279,7 @@ public final class MajorUpgradeProgress {
         return state.leader()
                 .flatMap(leader -> state.instance(leader.instance()))
                 .filter(leader -> leader.task().isEmpty() && state.change().isEmpty())
-                .filter(_ -> state.settings().around().backups().isPresent())
+                .filter(_ -> state.settings().sidecars().backups().isPresent())
                 .map(leader -> new InstanceTaskStarted(ids.next(), leader.id(), TaskKind.BACKUP_FULL, now)
                         .because("the major version has changed"));
     }
@@ -416,8 +416,8 @@ public final class MajorUpgradeProgress {
                 : Optional.empty();
     }
 
-    private UpgradeMove move(UpgradePhase phase) {
-        return new UpgradeMove(state, phase);
+    private UpgradeTransition move(UpgradePhase phase) {
+        return new UpgradeTransition(state, phase);
     }
 
     private boolean isDue() {

@@ -21,8 +21,8 @@ import io.matriarch.protocol.event.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.condition.OlderSentences;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.condition.LegacyEventTexts;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -51,7 +51,7 @@ final class OfflineUpgrade {
     private final MajorUpgrade upgrade;
     private final UpgradePlan plan;
     private final InstanceId primary;
-    private final Observations seen;
+    private final Observations observations;
     private final Timings timings;
     private final Instant now;
     private final DecisionContext context;
@@ -61,7 +61,7 @@ final class OfflineUpgrade {
         this.upgrade = state.majorUpgrade().orElseThrow();
         this.plan = upgrade.plan();
         this.primary = plan.primary();
-        this.seen = context.seen();
+        this.observations = context.observations();
         this.timings = Timings.of(state.settings());
         this.now = context.now();
         this.context = context;
@@ -75,7 +75,7 @@ final class OfflineUpgrade {
         if (state.change().isPresent()
                 || !state.isLedBy(primary)
                 || leader().epoch().equals(state.epoch())) {
-            return giveUp("the agents failed over in the meantime");
+            return abortBeforeUpgrade("the agents failed over in the meantime");
         }
         var end = stopped(primary).flatMap(PostgresReport::position);
         if (end.isPresent()) {
@@ -84,10 +84,10 @@ final class OfflineUpgrade {
                     .order(List.of(primary), UpgradeStep.UPGRADE)
                     .at(now, "%s has stopped at %s; running pg_upgrade".formatted(primary, end.get())));
         }
-        return isGone(primary) || isDue() ? giveUp(primary + " did not report its shutdown") : List.of();
+        return isGone(primary) || isDue() ? abortBeforeUpgrade(primary + " did not report its shutdown") : List.of();
     }
 
-    List<ClusterEvent> giveUp(String why) {
+    List<ClusterEvent> abortBeforeUpgrade(String why) {
         return List.of(
                 move(UpgradePhase.CLOSING).release(upgrade.held()).cleaning().at(now, "cleaning up"),
                 new MajorUpgradeEnded(
@@ -122,8 +122,8 @@ final class OfflineUpgrade {
         return isGone(id)
                 || state.instance(id).orElseThrow().spec().delay().isPresent()
                 || state.instance(id).orElseThrow().spec().patroni().nostream()
-                || seen.node(id)
-                        .word()
+                || observations.node(id)
+                        .currentReport()
                         .flatMap(report -> report.postgres().replayed())
                         .filter(this::isAtEnd)
                         .isPresent();
@@ -161,12 +161,12 @@ final class OfflineUpgrade {
             return abort("no standby has the same files as the primary" + linkFailures());
         }
         // The next step cannot be undone, so it is not taken on a report from before a restart of the orchestrator.
-        if (seen.node(primary).word().isEmpty() || seen.key() instanceof LeaderKey.Unknown) {
+        if (observations.node(primary).currentReport().isEmpty() || observations.key() instanceof LeaderKey.Unknown) {
             return List.of();
         }
         var start = move(UpgradePhase.STARTING)
-                .inNextEpoch(seen)
-                .ledBy(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
+                .inNextEpoch(observations)
+                .withPrimary(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                 .at(now, "starting %s on PostgreSQL %s".formatted(primary, plan.to()));
         return withStandbys(start, state.quorumOf(acknowledgers));
     }
@@ -174,7 +174,7 @@ final class OfflineUpgrade {
     private boolean hasMatchingCandidate() {
         return standbys().stream()
                 .anyMatch(id ->
-                        matches(id) && Standing.of(state, id).asCandidate().mayLead());
+                        matches(id) && HostEligibility.of(state, id).asCandidate().mayBePromoted());
     }
 
     /** Whether a standby's data differ from the primary's, and no other standby shows which copy is wrong. */
@@ -255,15 +255,15 @@ final class OfflineUpgrade {
         var leader = leader().instance();
         return cannotAcknowledge()
                 && isGone(leader)
-                && (seen.key() instanceof LeaderKey.Absent
+                && (observations.key() instanceof LeaderKey.Absent
                         || !context.isUnreachableFor(
                                 leader, timings.lease().ttl().multipliedBy(2)));
     }
 
     private List<ClusterEvent> replaceLeader(List<InstanceId> toUndo, String why) {
-        return seen.key() instanceof LeaderKey.Absent
+        return observations.key() instanceof LeaderKey.Absent
                 ? List.of(move(UpgradePhase.ABORTING)
-                        .inNextEpoch(seen)
+                        .inNextEpoch(observations)
                         .failing(why)
                         .hold(state.instances().keySet())
                         .order(toUndo.stream().filter(id -> !hasMismatch(id)).toList(), UpgradeStep.UNDO)
@@ -274,20 +274,20 @@ final class OfflineUpgrade {
     /**
      * Releases the instances that are {@code ready}, once the primary accepts writes or is left to the failover policy.
      */
-    private Optional<UpgradeMove> whenStarted(UpgradePhase next, int version, Predicate<InstanceId> ready) {
+    private Optional<UpgradeTransition> whenStarted(UpgradePhase next, int version, Predicate<InstanceId> ready) {
         var timeline = startedOn();
         if (timeline.isEmpty() && !isGone(leader().instance()) && !hasLasted(LostHosts.UPGRADE_START_TIMEOUT)) {
             return Optional.empty();
         }
         var move = move(next).release(upgrade.held().stream().filter(ready).toList());
         return Optional.of(timeline.map(
-                        own -> move.ledBy(leader().instance(), state.system().orElseThrow(), version, own))
+                        own -> move.withPrimary(leader().instance(), state.system().orElseThrow(), version, own))
                 .orElseGet(() -> move.failing(outcomeOfStart(version))));
     }
 
     Optional<Timeline> startedOn() {
-        return seen.node(leader().instance())
-                .word()
+        return observations.node(leader().instance())
+                .currentReport()
                 .filter(report -> report.servesWrites() && report.heldEpoch().equals(Optional.of(state.epoch())))
                 .flatMap(report -> report.postgres().timeline());
     }
@@ -297,7 +297,7 @@ final class OfflineUpgrade {
         if (startedOn().isPresent()) {
             return "%s is primary on PostgreSQL %s".formatted(leader, version);
         }
-        var why = seen.node(leader).word().map(report -> report.obstacle().orElse("its agent reports no error"));
+        var why = observations.node(leader).currentReport().map(report -> report.obstacle().orElse("its agent reports no error"));
         return "%s did not start on PostgreSQL %s: %s"
                 .formatted(leader, version, why.orElse("its agent is unreachable"));
     }
@@ -329,7 +329,7 @@ final class OfflineUpgrade {
     private List<ClusterEvent> abort(String why, List<InstanceId> differing, boolean clones) {
         var all = state.instances().keySet();
         return List.of(move(UpgradePhase.ABORTING)
-                .inNextEpoch(seen)
+                .inNextEpoch(observations)
                 .failing(why)
                 .cloningDiffering(clones)
                 .hold(all)
@@ -355,7 +355,7 @@ final class OfflineUpgrade {
             return List.of();
         }
         return standbys().stream()
-                .filter(id -> Standing.of(state, id).asCandidate().mayLead() && upgrade.hasDone(id, UpgradeStep.UNDO))
+                .filter(id -> HostEligibility.of(state, id).asCandidate().mayBePromoted() && upgrade.hasDone(id, UpgradeStep.UNDO))
                 .filter(id -> stopped(id)
                         .flatMap(PostgresReport::position)
                         .filter(this::isAtEnd)
@@ -378,7 +378,7 @@ final class OfflineUpgrade {
         return failed.isEmpty() || !hasLasted(LostHosts.UPGRADE_START_TIMEOUT)
                 ? List.of()
                 : List.of(move(UpgradePhase.ABORTING)
-                        .inNextEpoch(seen)
+                        .inNextEpoch(observations)
                         .order(failed, UpgradeStep.UNDO)
                         .at(now, "repeating the undo on " + MemberNames.names(failed)));
     }
@@ -405,13 +405,13 @@ final class OfflineUpgrade {
                 .map(_ -> {
                     var set = LostHosts.synchronousAmong(state, primary, context.members(id -> !isGone(id)));
                     var start = move(UpgradePhase.STARTING)
-                            .inNextEpoch(seen)
+                            .inNextEpoch(observations)
                             .order(standbys(), UpgradeStep.LINK)
-                            .ledBy(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
+                            .withPrimary(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                             .at(
                                     now,
                                     "starting %s on PostgreSQL %s: %s"
-                                            .formatted(primary, plan.to(), LostHosts.word(context)));
+                                            .formatted(primary, plan.to(), LostHosts.operatorStatement(context)));
                     return Ending.through(
                             upgrade.operation(),
                             withStandbys(start, set),
@@ -435,7 +435,7 @@ final class OfflineUpgrade {
                             .at(
                                     now,
                                     "starting %s as primary on PostgreSQL %s: %s"
-                                            .formatted(id, plan.from(), LostHosts.word(context)));
+                                            .formatted(id, plan.from(), LostHosts.operatorStatement(context)));
                     return Ending.through(
                             upgrade.operation(),
                             withStandbys(start, set),
@@ -467,7 +467,7 @@ final class OfflineUpgrade {
 
     /** Whether waiting for it could keep the cluster offline for ever. */
     private boolean cannotTakeOver(InstanceId id) {
-        return !state.instance(id).orElseThrow().spec().mayLead()
+        return !state.instance(id).orElseThrow().spec().mayBePromoted()
                 || hasResult(id, result -> result.failure().isPresent())
                 || hasLasted(LostHosts.UPGRADE_START_TIMEOUT)
                 || stopped(id)
@@ -476,21 +476,21 @@ final class OfflineUpgrade {
                         .isPresent();
     }
 
-    private UpgradeMove restartOn(InstanceId id, Timeline timeline) {
+    private UpgradeTransition restartOn(InstanceId id, Timeline timeline) {
         // A member that still has a mismatch as its result afterwards is cloned.
         var keeping = upgrade.clonesDiffering()
                         .orElseGet(() ->
-                                OlderSentences.clonesDiffering(upgrade.failure().orElse("")))
+                                LegacyEventTexts.clonesDiffering(upgrade.failure().orElse("")))
                 ? List.<InstanceId>of()
                 : differing();
         return move(UpgradePhase.RESTARTING)
-                .inNextEpoch(seen)
+                .inNextEpoch(observations)
                 .order(keeping, UpgradeStep.UNDO)
-                .ledBy(id, upgrade.oldSystem(), plan.from(), timeline);
+                .withPrimary(id, upgrade.oldSystem(), plan.from(), timeline);
     }
 
     /** A rollback that is not forced keeps the synchronous set. If it is aborted, the upgraded primary would inherit any other, and its failover would have to satisfy both. */
-    List<ClusterEvent> restart(UpgradeMove move, InstanceId id) {
+    List<ClusterEvent> restart(UpgradeTransition move, InstanceId id) {
         var all = LostHosts.synchronousAmong(state, id, context.members(_ -> true));
         var keepsStandbys = state.isLedBy(id)
                 || upgrade.phase() == UpgradePhase.ROLLING_BACK
@@ -498,7 +498,7 @@ final class OfflineUpgrade {
                 || all.isEmpty();
         return withStandbys(
                 move.at(now, "starting %s as primary on PostgreSQL %s".formatted(id, plan.from())),
-                keepsStandbys ? state.standbysUnder(id) : all);
+                keepsStandbys ? state.standbysAfterPromotionOf(id) : all);
     }
 
     /** The numbers of the old system stay spent after the upgrade. */
@@ -546,8 +546,8 @@ final class OfflineUpgrade {
 
     /** Its server, if its agent has stored the current epoch and says that it is stopped. */
     Optional<PostgresReport> stopped(InstanceId id) {
-        return seen.node(id)
-                .word()
+        return observations.node(id)
+                .currentReport()
                 .filter(report -> report.accepted().equals(state.epoch()))
                 .map(AgentReport::postgres)
                 .filter(PostgresReport::isStopped);
@@ -557,8 +557,8 @@ final class OfflineUpgrade {
         return context.isLost(id);
     }
 
-    private UpgradeMove move(UpgradePhase phase) {
-        return new UpgradeMove(state, phase);
+    private UpgradeTransition move(UpgradePhase phase) {
+        return new UpgradeTransition(state, phase);
     }
 
     private boolean hasLasted(Duration time) {

@@ -204,7 +204,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
         if (phase != UpgradePhase.BACKUP) {
             steps.add("ALTER EXTENSION ... UPDATE");
         }
-        if (context.state().settings().around().backups().isPresent()) {
+        if (context.state().settings().sidecars().backups().isPresent()) {
             steps.add("a full backup" + (phase == UpgradePhase.BACKUP ? ", unless the running one completes" : ""));
         }
         return (steps.isEmpty() ? "" : "; left to you: " + String.join(", ", steps))
@@ -235,7 +235,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
                         : Optional.empty();
             case CLOSING ->
                 firstClone()
-                        .flatMap(FirstClone::giveUp)
+                        .flatMap(FirstClone::abandonFallback)
                         .or(this::removingStuckMembers)
                         .or(() -> firstClone()
                                 .filter(clone -> clone.hasNoReachableMember()
@@ -264,7 +264,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
                         || !upgrade.orders().containsKey(id)
                         || context.hasLasted(upgrade.since(), EXPECTED_OFFLINE))
                 && state.instance(id).flatMap(InstanceState::task).isEmpty());
-        if (stuck.isEmpty() || !ClusterCondition.isCalm(state) || !context.primaryServes()) {
+        if (stuck.isEmpty() || !ClusterCondition.hasStablePrimary(state) || !context.primaryServes()) {
             return Optional.empty();
         }
         var events = stuck.stream()
@@ -336,7 +336,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
         return new OfflineUpgrade(context);
     }
 
-    private UpgradeMove move(UpgradePhase phase) {
-        return new UpgradeMove(context.state(), phase);
+    private UpgradeTransition move(UpgradePhase phase) {
+        return new UpgradeTransition(context.state(), phase);
     }
 }

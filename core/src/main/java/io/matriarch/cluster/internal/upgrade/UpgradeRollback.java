@@ -2,7 +2,7 @@ package io.matriarch.cluster.internal.upgrade;
 
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.Operation.Ending;
-import io.matriarch.cluster.internal.common.Endings;
+import io.matriarch.cluster.internal.common.OperationEndings;
 import io.matriarch.cluster.internal.common.LostHosts;
 import io.matriarch.cluster.internal.common.MemberNames;
 import io.matriarch.cluster.internal.journal.JournalGap;
@@ -21,7 +21,7 @@ import io.matriarch.protocol.event.MajorUpgradeEnded;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -44,7 +44,7 @@ public final class UpgradeRollback {
 
     private final DecisionContext context;
     private final ClusterState state;
-    private final Observations seen;
+    private final Observations observations;
     private final Instant now;
     private final MajorUpgrade upgrade;
     private final UpgradePlan plan;
@@ -53,7 +53,7 @@ public final class UpgradeRollback {
     public UpgradeRollback(DecisionContext context, MajorUpgrade upgrade) {
         this.context = context;
         this.state = context.state();
-        this.seen = context.seen();
+        this.observations = context.observations();
         this.now = context.now();
         this.upgrade = upgrade;
         this.plan = upgrade.plan();
@@ -75,11 +75,11 @@ public final class UpgradeRollback {
         if (fallback.isEmpty()) {
             return Optional.of("its upgrade has no fallback; only a backup has the data of PostgreSQL " + plan.from());
         }
-        if (seen.key() instanceof LeaderKey.Unknown) {
+        if (observations.key() instanceof LeaderKey.Unknown) {
             return Optional.of("etcd is unreachable");
         }
-        var isIntact = seen.node(fallback())
-                .word()
+        var isIntact = observations.node(fallback())
+                .currentReport()
                 .filter(report -> !LostHosts.isUntouched(upgrade, fallback())
                         || report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
                 .isPresent();
@@ -96,9 +96,9 @@ public final class UpgradeRollback {
         if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
             events.add(new MajorUpgradeEnded(upgrade.operation(), false, why, now));
         }
-        events.add(new UpgradeMove(state, UpgradePhase.ROLLING_BACK)
+        events.add(new UpgradeTransition(state, UpgradePhase.ROLLING_BACK)
                 .as(operation)
-                .inNextEpoch(seen)
+                .inNextEpoch(observations)
                 .onlyOrdersOfHeld()
                 .order(LostHosts.isUntouched(upgrade, fallback()) ? List.of() : List.of(fallback()), UpgradeStep.UNDO)
                 .hold(state.instances().keySet())
@@ -115,15 +115,15 @@ public final class UpgradeRollback {
         return state
                 .change()
                 .or(() -> state.leader().flatMap(Leadership::unfinished))
-                .flatMap(change -> Endings.abandoned(change, why, context.now()))
+                .flatMap(change -> OperationEndings.aborted(change, why, context.now()))
                 .stream()
                 .toList();
     }
 
     /** pg_upgrade continues the WAL a few segments after its old end, so the distance is an upper bound. */
     public String loss() {
-        var bytes = seen.node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
-                .word()
+        var bytes = observations.node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
+                .currentReport()
                 .flatMap(report -> report.postgres().position())
                 .flatMap(end -> upgrade.endOfWal().map(end::bytesAheadOf));
         return "all writes since the upgrade"
@@ -146,21 +146,21 @@ public final class UpgradeRollback {
         var isFenced = running.stream().allMatch(context::isLost)
                 && (!mayHavePrimary
                         || (running.size() == 1
-                                && seen.key() instanceof LeaderKey.Absent
+                                && observations.key() instanceof LeaderKey.Absent
                                 && context.hasLasted(upgrade.since(), fencingTime())));
         return isFenced && isFallbackReady() ? offline.restart(promotion(), fallback()) : List.of();
     }
 
     /** Whether the candidate of a change of primary had acquired the leader key when the rollback began. */
     private boolean hasSupersededPromotion() {
-        return state.leader().orElseThrow().epoch().isBefore(seen.recordedEpoch());
+        return state.leader().orElseThrow().epoch().isBefore(observations.recordedEpoch());
     }
 
     /** A server that hangs in its shutdown has no lease either once the leader key is free. */
     private boolean isNotAwaited(InstanceId id) {
         return context.isLost(id)
                 || (context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT)
-                        && seen.node(id)
+                        && observations.node(id)
                                 .postgres()
                                 .filter(PostgresReport::isWritable)
                                 .isEmpty());
@@ -174,25 +174,25 @@ public final class UpgradeRollback {
         return offline.stopped(fallback()).isPresent() && LostHosts.isUntouched(upgrade, fallback());
     }
 
-    private UpgradeMove promotion() {
-        return new UpgradeMove(state, UpgradePhase.RESTARTING)
-                .inNextEpoch(seen)
+    private UpgradeTransition promotion() {
+        return new UpgradeTransition(state, UpgradePhase.RESTARTING)
+                .inNextEpoch(observations)
                 .failing(loss())
-                .ledBy(fallback(), upgrade.oldSystem(), plan.from(), offline.unusedTimeline());
+                .withPrimary(fallback(), upgrade.oldSystem(), plan.from(), offline.unusedTimeline());
     }
 
     List<ClusterEvent> restarting() {
         var outcome = offline.outcomeOfStart(plan.from());
         var timeline = offline.startedOn();
-        if (timeline.isEmpty() && FirstClone.wasGivenUp(upgrade)) {
+        if (timeline.isEmpty() && FirstClone.wasFallbackAbandoned(upgrade)) {
             return context.isLost(fallback()) && !isAnyRestoring() ? whenRestored() : List.of();
         }
         if (timeline.isEmpty()) {
             return hasFailedToStart() ? eventsOf(cancel(outcome)) : List.of();
         }
         var events = new ArrayList<ClusterEvent>();
-        events.add(new UpgradeMove(state, UpgradePhase.CLOSING)
-                .ledBy(fallback(), upgrade.oldSystem(), plan.from(), timeline.get())
+        events.add(new UpgradeTransition(state, UpgradePhase.CLOSING)
+                .withPrimary(fallback(), upgrade.oldSystem(), plan.from(), timeline.get())
                 .order(upgrade.held(), UpgradeStep.SET_ASIDE)
                 .at(now, outcome));
         MajorUpgradeProgress.fullBackup(state, context.ids(), now).ifPresent(events::add);
@@ -218,14 +218,14 @@ public final class UpgradeRollback {
         return newestUpgraded().isPresent()
                 ? List.of()
                 : List.of(
-                        new UpgradeMove(state, UpgradePhase.CLOSING)
+                        new UpgradeTransition(state, UpgradePhase.CLOSING)
                                 .order(upgrade.held(), UpgradeStep.SET_ASIDE)
                                 .at(now, why),
                         new MajorUpgradeEnded(upgrade.operation(), false, why, now));
     }
 
     private boolean isAnyRestoring() {
-        return FirstClone.wasGivenUp(upgrade)
+        return FirstClone.wasFallbackAbandoned(upgrade)
                 && !context.members(id -> !context.isLost(id) && isRestoring(id))
                         .isEmpty();
     }
@@ -251,10 +251,10 @@ public final class UpgradeRollback {
     /** A failover that the rollback superseded may have promoted a member that is unreachable now. */
     private boolean isLastPrimaryKnown() {
         return context.members(id ->
-                                !id.equals(fallback()) && seen.node(id).word().isEmpty())
+                                !id.equals(fallback()) && observations.node(id).currentReport().isEmpty())
                         .isEmpty()
                 || (upgrade.phase() == UpgradePhase.ROLLING_BACK
-                        && !(seen.key() instanceof LeaderKey.Unknown)
+                        && !(observations.key() instanceof LeaderKey.Unknown)
                         && !hasSupersededPromotion());
     }
 
@@ -269,7 +269,7 @@ public final class UpgradeRollback {
                     var keepsSet = upgrade.phase() == UpgradePhase.ROLLING_BACK || set.isEmpty();
                     return returning(
                             returnTo(id),
-                            keepsSet ? state.standbysUnder(id) : set,
+                            keepsSet ? state.standbysAfterPromotionOf(id) : set,
                             why,
                             "nothing; the cluster stays on PostgreSQL " + plan.to());
                 });
@@ -282,19 +282,19 @@ public final class UpgradeRollback {
      * @return no event while its lease may run; empty if those standbys do not prove it
      */
     Optional<List<ClusterEvent>> withoutLostPrimary() {
-        if (seen.key() instanceof LeaderKey.Unknown) {
+        if (observations.key() instanceof LeaderKey.Unknown) {
             return Optional.of(List.<ClusterEvent>of())
                     .filter(_ -> !context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT));
         }
-        return seen.standbysOf(seen.recordedEpoch())
-                .filter(stored -> seen.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
+        return observations.standbysOf(observations.recordedEpoch())
+                .filter(stored -> observations.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
                 .flatMap(stored -> withEveryCommit(stored.record()))
-                .map(id -> seen.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
+                .map(id -> observations.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
     }
 
     /** The record is the primary's own, or the fallback has inherited it by acquiring the key just before the cancellation. */
     private boolean hasLastSet(StandbyRecord record) {
-        return JournalGap.lastHolder(seen)
+        return JournalGap.lastHolder(observations)
                 .filter(holder ->
                         holder.equals(fallback().value()) || (record.isSettled() && holder.equals(leader().value())))
                 .isPresent();
@@ -306,17 +306,17 @@ public final class UpgradeRollback {
         for (var id : record.current().standbys()) {
             offline.stopped(id)
                     .filter(server -> server.timeline().equals(timeline)
-                            && FailoverPolicy.objectionToWal(state, seen, id).isEmpty())
+                            && FailoverPolicy.objectionToWal(state, observations, id).isEmpty())
                     .flatMap(PostgresReport::position)
                     .ifPresent(end -> ends.put(id, end));
         }
         return ends.entrySet().stream()
                 .filter(standby -> state.instance(standby.getKey())
                         .filter(member ->
-                                new Standing(state, member).asCandidate().mayLead())
+                                new HostEligibility(state, member).asCandidate().mayBePromoted())
                         .isPresent())
                 .max(Map.Entry.comparingByValue())
-                .filter(best -> record.isRevokedBy(ends.entrySet().stream()
+                .filter(best -> record.isFencedBy(ends.entrySet().stream()
                         .filter(other -> best.getValue().isAtLeast(other.getValue()))
                         .map(Map.Entry::getKey)
                         .toList()))
@@ -334,8 +334,8 @@ public final class UpgradeRollback {
     /** Goes on with the hosts that answer: with the fallback if it is among them, else with the new version. */
     Optional<Ending> force() {
         var reachable = context.members(id -> !context.isLost(id));
-        var word = LostHosts.word(context);
-        var isKeyFree = seen.key() instanceof LeaderKey.Absent;
+        var word = LostHosts.operatorStatement(context);
+        var isKeyFree = observations.key() instanceof LeaderKey.Absent;
         if (upgrade.phase() == UpgradePhase.ROLLING_BACK && !isFallbackUnusable()) {
             var set = LostHosts.synchronousAmong(
                     state, fallback(), context.members(id -> offline.stopped(id).isPresent()));
@@ -354,7 +354,7 @@ public final class UpgradeRollback {
         return newestUpgraded()
                 .filter(_ -> !isAnyRestoring() || context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT))
                 .filter(_ -> hasFailedToStart()
-                        && (isKeyFree || (seen.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
+                        && (isKeyFree || (observations.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
                 .map(id -> {
                     var set = LostHosts.synchronousAmong(
                             state,
@@ -376,40 +376,40 @@ public final class UpgradeRollback {
     private Optional<InstanceId> newestUpgraded() {
         var system = upgrade.upgraded().map(UpgradedData::system);
         return context.members(id -> !id.equals(fallback()) && !upgrade.orders().containsKey(id)).stream()
-                .filter(id -> seen.node(id)
-                        .word()
+                .filter(id -> observations.node(id)
+                        .currentReport()
                         .flatMap(report -> report.postgres().system())
                         .equals(system))
                 .max(Comparator.comparing(this::timelineOf)
                         .thenComparing(upgrade.pooler()::equals)
                         // A stopped server reports no position, and no role unless it is a standby.
-                        .thenComparing(id -> seen.node(id)
+                        .thenComparing(id -> observations.node(id)
                                 .postgres()
                                 .flatMap(PostgresReport::role)
                                 .isEmpty())
-                        .thenComparing(id -> seen.node(id).position().orElse(Lsn.ZERO)));
+                        .thenComparing(id -> observations.node(id).position().orElse(Lsn.ZERO)));
     }
 
     private Timeline timelineOf(InstanceId id) {
-        return seen.node(id).postgres().flatMap(PostgresReport::timeline).orElse(new Timeline(1));
+        return observations.node(id).postgres().flatMap(PostgresReport::timeline).orElse(new Timeline(1));
     }
 
-    private UpgradeMove returnTo(InstanceId id) {
+    private UpgradeTransition returnTo(InstanceId id) {
         return startOn(id).as(context.ids().next());
     }
 
-    private UpgradeMove startOn(InstanceId id) {
-        return new UpgradeMove(state, UpgradePhase.STARTING)
-                .inNextEpoch(seen)
+    private UpgradeTransition startOn(InstanceId id) {
+        return new UpgradeTransition(state, UpgradePhase.STARTING)
+                .inNextEpoch(observations)
                 .hold(List.of(fallback()))
-                .ledBy(
+                .withPrimary(
                         id,
                         upgrade.upgraded().orElseThrow().system(),
                         plan.to(),
                         id.equals(upgrade.pooler()) ? timelineOf(id) : offline.unusedTimeline());
     }
 
-    private Ending returning(UpgradeMove move, StandbySet standbys, String why, String loses) {
+    private Ending returning(UpgradeTransition move, StandbySet standbys, String why, String loses) {
         var start = move.at(now, "returning to PostgreSQL " + plan.to());
         return Ending.through(start.operation(), offline.withStandbys(start, standbys), loses)
                 .after(List.of(

@@ -3,7 +3,7 @@ package io.matriarch.cluster.internal.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.Decision;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.ToAgent;
@@ -26,10 +26,10 @@ import io.matriarch.protocol.internal.catalog.CatalogState;
 import io.matriarch.protocol.internal.discard.Destruction;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Farewell;
-import io.matriarch.protocol.spec.Interior;
+import io.matriarch.protocol.spec.PendingDrop;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.protocol.spec.RoleSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
 import io.matriarch.testing.Scene;
@@ -44,8 +44,8 @@ class CatalogDecisionsTest {
 
     private static final ClusterSettings WITH_APP =
             ClusterSettings.defaults().withRoles(List.of(new RoleSpec(new RoleName("app"), 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())));
-    private static final ClusterSettings WITHOUT_SHOP = WITH_APP.withInterior(new Interior(
-            List.of(), List.of(Farewell.to(Farewell.Kind.DATABASE, "shop")), Optional.empty(), Optional.empty()));
+    private static final ClusterSettings WITHOUT_SHOP = WITH_APP.withInterior(new DatabaseSettings(
+            List.of(), List.of(PendingDrop.of(PendingDrop.Kind.DATABASE, "shop")), Optional.empty(), Optional.empty()));
     private static final CatalogObject SHOP =
             CatalogObject.absentIn(WITHOUT_SHOP).getFirst().withOid(16_384);
     private static final CatalogFindings CLEAN = new CatalogFindings(true, Optional.empty());
@@ -123,7 +123,7 @@ class CatalogDecisionsTest {
     void aStandbyClusterUsesADropUpWithoutCarryingItOutWhenItIsPromoted() {
         var upstream = new UpstreamSpec(new NodeAddress("10.9.9.9"), 5432);
         var scene = Scene.aStandbyClusterOf(upstream)
-                .commanded(apply(WITHOUT_SHOP.withInterior(WITHOUT_SHOP.inside().from(upstream)), CLEAN));
+                .commanded(apply(WITHOUT_SHOP.withInterior(WITHOUT_SHOP.databaseSettings().from(upstream)), CLEAN));
         assertThat(open(scene)).isEmpty();
 
         scene.commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
@@ -166,7 +166,7 @@ class CatalogDecisionsTest {
         var scene = Scene.aCluster().commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
         var restore = new OperationId("restore");
         scene.happened(InstanceTaskStarted.restore(
-                        restore, Scene.instance(1), Restoration.to(new RecoveryTarget.EndOfWal()), scene.now()))
+                        restore, Scene.instance(1), RestoreSpec.to(new RecoveryTarget.EndOfWal()), scene.now()))
                 .workEnded(1, restore, Optional.empty())
                 .react();
 
@@ -245,13 +245,13 @@ class CatalogDecisionsTest {
         return scene.withParameters(
                 1,
                 new ParameterReport(
-                        Optional.of(settings.parameterMark()),
+                        Optional.of(settings.parameterDigest()),
                         new TreeMap<>(),
                         List.of(),
                         new TreeMap<>(),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(new ContentsReport(settings.contentsMark(), List.of()).with(report))));
+                        Optional.of(new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of()).with(report))));
     }
 
     private static Optional<CatalogOrder> open(Scene scene) {

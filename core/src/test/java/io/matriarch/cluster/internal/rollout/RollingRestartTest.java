@@ -112,7 +112,7 @@ class RollingRestartTest {
     @Test
     void doesNotCompleteWithoutAStandbyThatIsLostMeanwhile() {
         scene.commanded(ALL).happened(new InstanceLost(instance(3), "gone", scene.now()));
-        servers.after(RolloutProgress.PATIENCE).scene.hostVanishes(3).react();
+        servers.after(RolloutProgress.STEP_TIMEOUT).scene.hostVanishes(3).react();
         assertThat(servers.recorded(RolloutAbandoned.class))
                 .singleElement()
                 .satisfies(end -> assertThat(end.reason()).contains("pg-test-3 is not ready"));

@@ -22,7 +22,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.spec.OwnSettings;
+import io.matriarch.protocol.spec.InstanceOverrides;
 import io.matriarch.testing.Scene;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ class RolloutProgressTest {
                 .withParameters(
                         1,
                         new ParameterReport(
-                                Optional.of(scene.state().settings().parameterMark()),
+                                Optional.of(scene.state().settings().parameterDigest()),
                                 new TreeMap<>(),
                                 List.of(),
                                 new TreeMap<>(),
@@ -96,7 +96,7 @@ class RolloutProgressTest {
         scene.withParameters(2, report(scene, List.of(), List.of())).react();
         assertThat(restarted(scene)).isEqualTo(2);
 
-        scene.after(RolloutProgress.PATIENCE).primaryAt(1, END).standbyAt(3, END);
+        scene.after(RolloutProgress.STEP_TIMEOUT).primaryAt(1, END).standbyAt(3, END);
         scene.withParameters(1, report(scene, List.of("max_connections"), List.of()))
                 .withParameters(3, report(scene, List.of("max_connections"), List.of()))
                 .react();
@@ -121,7 +121,7 @@ class RolloutProgressTest {
         all(scene, List.of("max_connections"), List.of());
         var refused = new TreeMap<String, String>();
         refused.put("work_mem", "invalid value");
-        var mark = Optional.of(scene.state().settings().parameterMark());
+        var mark = Optional.of(scene.state().settings().parameterDigest());
         scene.withParameters(3, new ParameterReport(mark, new TreeMap<>(), List.of(), refused));
         assertThat(last(scene.react()))
                 .isInstanceOfSatisfying(
@@ -144,7 +144,7 @@ class RolloutProgressTest {
         all(scene, List.of(), List.of()).react();
         assertThat(last(scene)).isInstanceOf(RolloutStarted.class);
 
-        var mark = scene.state().settingsOf(instance(3)).parameterMark();
+        var mark = scene.state().settingsOf(instance(3)).parameterDigest();
         scene.withParameters(3, new ParameterReport(Optional.of(mark), mine, List.of(), new TreeMap<>()))
                 .react();
         assertThat(restarted(scene)).isEqualTo(3);
@@ -164,7 +164,7 @@ class RolloutProgressTest {
         var mine = new TreeMap<>(Map.of("shared_buffers", "2GB"));
         var scene = declaringFor(1, mine);
         all(scene, List.of(), List.of());
-        var mark = Optional.of(scene.state().settingsOf(instance(1)).parameterMark());
+        var mark = Optional.of(scene.state().settingsOf(instance(1)).parameterDigest());
         scene.withParameters(1, new ParameterReport(mark, mine, List.of(), new TreeMap<>()))
                 .react();
 
@@ -176,7 +176,7 @@ class RolloutProgressTest {
     }
 
     private static Scene declaringFor(int seq, SortedMap<String, String> parameters) {
-        var own = new OwnSettings(Optional.of(parameters), Optional.empty(), Optional.empty());
+        var own = new InstanceOverrides(Optional.of(parameters), Optional.empty(), Optional.empty());
         var declared = Scene.declaration();
         var instances = declared.instances().stream()
                 .map(spec -> spec.id().seq() == seq
@@ -330,6 +330,6 @@ class RolloutProgressTest {
         var waiting = new TreeMap<String, String>();
         pending.forEach(name -> waiting.put(name, "100"));
         return new ParameterReport(
-                Optional.of(scene.state().settings().parameterMark()), waiting, held, new TreeMap<>());
+                Optional.of(scene.state().settings().parameterDigest()), waiting, held, new TreeMap<>());
     }
 }

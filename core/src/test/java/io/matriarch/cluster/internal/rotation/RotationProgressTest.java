@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
-import io.matriarch.protocol.agent.ContentsReport;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -166,7 +166,7 @@ class RotationProgressTest {
                 new TreeMap<>(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new ContentsReport("", shortfalls, mark)));
+                Optional.of(new DatabaseObjectsReport("", shortfalls, mark)));
     }
 
     private static ClusterEvent last(Scene scene) {

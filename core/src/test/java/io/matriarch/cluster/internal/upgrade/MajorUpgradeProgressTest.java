@@ -11,7 +11,7 @@ import io.matriarch.cluster.UpgradeOrders;
 import io.matriarch.cluster.UpgradingAgents;
 import io.matriarch.cluster.UpgradingAgents.Data;
 import io.matriarch.cluster.internal.common.LostHosts;
-import io.matriarch.failover.PledgedStandbys;
+import io.matriarch.failover.DetachedStandbys;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.cluster.MajorUpgrade;
 import io.matriarch.protocol.cluster.StandbyRecord;
@@ -29,7 +29,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
@@ -119,7 +119,7 @@ final class MajorUpgradeProgressTest {
                 now));
         scene.pledgedStoppedAt(2, "0/3000000").pledgedStoppedAt(3, "0/4000000");
 
-        assertThat(new PledgedStandbys(
+        assertThat(new DetachedStandbys(
                                 scene.state(),
                                 instance(1),
                                 scene.seen(),
@@ -507,7 +507,7 @@ final class MajorUpgradeProgressTest {
     void endsWithAFullBackupWhoseFailureIsReported() {
         var agents = new UpgradingAgents(false);
         var scene = agents.scene;
-        var backups = Periphery.NONE.withBackups(Optional.of(BackupSpec.LOCAL));
+        var backups = SidecarSettings.NONE.withBackups(Optional.of(BackupSpec.LOCAL));
         scene.happened(new ClusterReconfigured(scene.state().settings().withPeriphery(backups), scene.now()));
         agents.ask(TO_18).run();
         assertThat(agents.phase()).contains(UpgradePhase.BACKUP);

@@ -31,7 +31,7 @@ public final class JobRelay {
         if (state.isOutdated()) {
             return;
         }
-        var wanted = JobDirectives.of(DecisionContext.preview(state, seen, now));
+        var wanted = JobAssignments.of(DecisionContext.preview(state, seen, now));
         sent.forEach((id, last) -> {
             if (!wanted.containsKey(id) && !last.orders().equals(JobOrders.NONE)) {
                 send.accept(id, new ToAgent.Jobs(JobOrders.NONE));

@@ -15,7 +15,7 @@ public final class JournalCheck {
 
     private static final Duration EVERY = Duration.ofSeconds(5);
     /** After this, a query counts as lost and is sent again. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** @param written the actor's own sequence number before the query */
     public record Head(long last, long written) {}
@@ -58,7 +58,7 @@ public final class JournalCheck {
     }
 
     private void ask() {
-        askAfter(PATIENCE);
+        askAfter(TIMEOUT);
         var before = written;
         journal.ask(persistenceId, last -> {
             askAfter(EVERY);

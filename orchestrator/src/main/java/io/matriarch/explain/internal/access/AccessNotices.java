@@ -28,7 +28,7 @@ import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.ServiceSpec;
-import io.matriarch.service.AtVirtualAddress;
+import io.matriarch.service.VirtualIpServices;
 import io.matriarch.service.ServiceMembers;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 public final class AccessNotices {
 
     /** The rules of an instance while it is the primary, or while it is not. */
-    private record Standing(RuleFiles files, ClusterSettings settings, boolean primary) {}
+    private record RoleRules(RuleFiles files, ClusterSettings settings, boolean primary) {}
 
     private AccessNotices() {}
 
@@ -89,7 +89,7 @@ public final class AccessNotices {
 
     public static DeclaredCluster inForce(DeclaredCluster declared) {
         var settings = declared.spec().settings();
-        if (settings.around().pooler().isEmpty()) {
+        if (settings.sidecars().pooler().isEmpty()) {
             return declared;
         }
         var named = new TreeMap<>(settings.named().orElseGet(TreeMap::new));
@@ -138,30 +138,30 @@ public final class AccessNotices {
     }
 
     private static boolean isBehind(ClusterState state) {
-        return Declarations.isThere(state)
-                && state.settings().around().pooler().isPresent()
+        return Declarations.exists(state)
+                && state.settings().sidecars().pooler().isPresent()
                 && !PoolerHba.isInForce(state.settings());
     }
 
     private static SortedSet<String> lost(ClusterSettings settings, List<InstanceSpec> instances) {
         var lost = new TreeSet<String>();
-        standings(settings, instances)
+        rulesByRole(settings, instances)
                 .forEach(one -> lost.addAll(LostAccess.of(one.files(), one.settings(), RoleCatalog.UNKNOWN)));
         return lost;
     }
 
     private static List<String> gaps(ClusterSpec spec) {
-        var around = spec.settings().around();
+        var around = spec.settings().sidecars();
         if (around.balancer().isEmpty()) {
             return List.of();
         }
-        var services = Stream.concat(around.services().stream(), AtVirtualAddress.of(spec.settings()).stream())
+        var services = Stream.concat(around.services().stream(), VirtualIpServices.of(spec.settings()).stream())
                 .toList();
         var members = spec.instances().stream().map(Member::of).toList();
         var gaps = new ServiceGaps(Optional.of(spec.settings())
                 .filter(AdmittedNetworks::areInForce)
                 .map(settings -> AccessRules.admitted(settings, members, Optional.empty(), AcceptedRules.UNKNOWN)));
-        for (var one : standings(spec.settings(), spec.instances())) {
+        for (var one : rulesByRole(spec.settings(), spec.instances())) {
             gaps.add(
                     one.files(),
                     one.settings(),
@@ -174,28 +174,28 @@ public final class AccessNotices {
 
     private static boolean leadsTo(ServiceSpec service, boolean primary) {
         return primary
-                ? !ServiceMembers.isForReplicasAlone(service)
-                : !ServiceMembers.ASKS_WHO_LEADS.contains(service.check());
+                ? !ServiceMembers.isReplicaOnly(service)
+                : !ServiceMembers.PRIMARY_CHECKS.contains(service.check());
     }
 
     /** One instance stands for all that have the same rules. Without any rule, nothing differs between the ports. */
-    private static List<Standing> standings(ClusterSettings cluster, List<InstanceSpec> instances) {
+    private static List<RoleRules> rulesByRole(ClusterSettings cluster, List<InstanceSpec> instances) {
         var members = instances.stream().map(Member::of).toList();
         var seen = new LinkedHashSet<List<Object>>();
-        var standings = new ArrayList<Standing>();
+        var rulesByRole = new ArrayList<RoleRules>();
         for (var instance : instances) {
             var settings = instance.settingsIn(cluster);
             var rules = List.of(
-                    settings.inside().access(), settings.around().pooler().flatMap(PoolerSpec::access));
+                    settings.databaseSettings().access(), settings.sidecars().pooler().flatMap(PoolerSpec::access));
             var kind = List.of(instance.role(), instance.tags().map(InstanceTags::offlineQuery));
-            for (var primary : instance.role().mayLead() ? List.of(true, false) : List.of(false)) {
+            for (var primary : instance.role().mayBePromoted() ? List.of(true, false) : List.of(false)) {
                 if (rules.stream().anyMatch(Optional::isPresent) && seen.add(List.of(rules, kind, primary))) {
                     var files = AccessRules.files(settings, members, Member.of(instance), primary, Optional.empty());
-                    standings.add(new Standing(files, settings, primary));
+                    rulesByRole.add(new RoleRules(files, settings, primary));
                 }
             }
         }
-        return standings;
+        return rulesByRole;
     }
 
     private static InventoryNotice notice(ClusterName cluster, String sentence) {

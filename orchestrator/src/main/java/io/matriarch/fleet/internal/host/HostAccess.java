@@ -5,6 +5,6 @@ import java.util.concurrent.Semaphore;
 /**
  * What the API and the coordinator need beside the clusters.
  *
- * @param news released when an operator has ordered host maintenance
+ * @param wakeUp released when an operator has ordered host maintenance
  */
-public record HostAccess(HostPrograms programs, EtcdVoters etcds, Semaphore news) {}
+public record HostAccess(HostPrograms programs, EtcdVoters etcds, Semaphore wakeUp) {}

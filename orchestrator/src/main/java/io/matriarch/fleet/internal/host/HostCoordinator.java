@@ -5,7 +5,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.host.EtcdHosts;
 import io.matriarch.cluster.internal.host.FleetHost;
-import io.matriarch.cluster.internal.host.Waves;
+import io.matriarch.cluster.internal.host.MaintenanceWaves;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.internal.host.HostRequest;
@@ -23,7 +23,7 @@ import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the steps of {@link Waves}, on one orchestrator. It keeps no state, so any other orchestrator can continue. */
+/** Runs the steps of {@link MaintenanceWaves}, on one orchestrator. It keeps no state, so any other orchestrator can continue. */
 public final class HostCoordinator implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostCoordinator.class);
@@ -60,7 +60,7 @@ public final class HostCoordinator implements AutoCloseable {
         var pause = WHILE_BUSY;
         try {
             while (true) {
-                var isOrdered = access.news().tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                var isOrdered = access.wakeUp().tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
                 try {
                     var end = Optional.of(journalEnd.get());
                     var isBusy = false;
@@ -90,16 +90,16 @@ public final class HostCoordinator implements AutoCloseable {
         var states = states(clusters);
         var hosts = FleetHost.of(states);
         var etcds = access.etcds().of(states);
-        var waves = new Waves(hosts, etcds);
+        var waves = new MaintenanceWaves(hosts, etcds);
         waves.next(clock.instant()).stream()
                 .gather(Gatherers.mapConcurrent(
                         AT_ONCE,
                         step -> Map.entry(
                                 step.host(),
                                 switch (step) {
-                                    case Waves.Step.Ask(var _, var request) -> Optional.of(request);
-                                    case Waves.Step.Run(var host) -> runOn(host);
-                                    case Waves.Step.Proceed(var host) ->
+                                    case MaintenanceWaves.Step.Ask(var _, var request) -> Optional.of(request);
+                                    case MaintenanceWaves.Step.Run(var host) -> runOn(host);
+                                    case MaintenanceWaves.Step.Proceed(var host) ->
                                         proceed(
                                                 host,
                                                 () -> etcds.forEach(
@@ -112,7 +112,7 @@ public final class HostCoordinator implements AutoCloseable {
     /** A dry run comes first, because each refusal of a command is an event. */
     private Optional<HostRequest> proceed(FleetHost host, Runnable moveLeadership) {
         if (ask(host, host.advance(), true) instanceof CommandAnswer.Refused(var refusal)) {
-            return Waves.heldUp(host, refusal.sentence());
+            return MaintenanceWaves.heldUp(host, refusal.sentence());
         }
         moveLeadership.run();
         return Optional.of(host.advance());
@@ -147,7 +147,7 @@ public final class HostCoordinator implements AutoCloseable {
             case HostPrograms.Result.Done() -> Optional.of(host.advance());
             case HostPrograms.Result.Failed(var why) ->
                 Optional.of(new HostRequest.Fail(work.order().operation(), work.phase(), why));
-            case HostPrograms.Result.Unknown(var why) -> Waves.heldUp(host, why).filter(_ -> action == command);
+            case HostPrograms.Result.Unknown(var why) -> MaintenanceWaves.heldUp(host, why).filter(_ -> action == command);
             case HostPrograms.Result.Running() -> Optional.empty();
         };
     }

@@ -1,14 +1,14 @@
 package io.matriarch.host.internal.etcd;
 
 import io.matriarch.host.internal.etcd.EtcdMembership.Member;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.Parallel;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.lease.DeciderKeys;
 import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.internal.Residence;
+import io.matriarch.lease.internal.ClusterLocation;
 import io.matriarch.lease.internal.admin.EtcdAdmin;
 import io.matriarch.runtime.Sleeper;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public record EtcdAdministration(List<String> urls, EtcdProbe probe, InstantSour
         return mayRemove
                 ? new EtcdMembership.Changes(
                         List.of(),
-                        List.of(Findings.error(
+                        List.of(HostFindings.error(
                                 "etcd", "members", "cannot change etcd's members: " + why, "see docs/etcd.md")))
                 : EtcdMembership.Changes.NONE;
     }
@@ -89,7 +89,7 @@ public record EtcdAdministration(List<String> urls, EtcdProbe probe, InstantSour
         for (var key : etcd.keys("/")) {
             if (key.endsWith("/" + STATE_KEY)) {
                 var keys = new LeaderKeys(key.substring(0, key.length() - STATE_KEY.length()));
-                if (Residence.parse(etcd.value(keys.epoch())) instanceof Residence.Active) {
+                if (ClusterLocation.parse(etcd.value(keys.epoch())) instanceof ClusterLocation.Active) {
                     DeciderKeys.parseBase(etcd.value(key))
                             .ifPresent(base -> clients.put(
                                     keys.prefix(), base.state().settings().etcdEndpoints()));
@@ -100,7 +100,7 @@ public record EtcdAdministration(List<String> urls, EtcdProbe probe, InstantSour
     }
 
     /** Returns the steps that start it. A learner does not count for the quorum, so one that never starts does no harm. */
-    public List<Step> addLearner(EtcdMembership.Join join) throws IOException, InterruptedException {
+    public List<PrepareStep> addLearner(EtcdMembership.Join join) throws IOException, InterruptedException {
         var members = until(
                 now -> EtcdMembership.at(join.host(), now).isPresent(),
                 (etcd, _) -> etcd.addLearner(EtcdPlanner.peerUrl(join.host(), join.encrypted())));

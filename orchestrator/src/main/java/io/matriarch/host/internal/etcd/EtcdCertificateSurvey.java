@@ -2,13 +2,13 @@ package io.matriarch.host.internal.etcd;
 
 import io.matriarch.host.Finding;
 import io.matriarch.host.internal.etcd.EtcdCertificates.Member;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostKeyTrust;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.Installation;
 import io.matriarch.host.internal.survey.Logins;
 import io.matriarch.host.internal.survey.Parallel;
-import io.matriarch.host.internal.survey.Resources;
+import io.matriarch.host.internal.survey.HostScripts;
 import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.lease.EtcdClientFiles;
 import io.matriarch.protocol.agent.EtcdAccess;
@@ -56,12 +56,12 @@ public record EtcdCertificateSurvey(Installation installation, HostKeyTrust trus
             failure = trust.logins().adminFailure(host, connection);
             if (connection instanceof Connection.Opened(var session)) {
                 try (session) {
-                    switch (session.run(Resources.ETCD_CERTIFICATES, EtcdCertificates.PATHS)) {
+                    switch (session.run(HostScripts.ETCD_CERTIFICATES, EtcdCertificates.PATHS)) {
                         case Outcome.Succeeded(var output) -> {
                             return Optional.of(Member.of(host, output, isNew, client(host, files)));
                         }
                         case Outcome.Failed(var why) ->
-                            failure = Optional.of(Findings.error(
+                            failure = Optional.of(HostFindings.error(
                                     host.name(),
                                     "certificates",
                                     "cannot read %s: %s".formatted(EtcdCertificates.DIRECTORY, why),
@@ -70,7 +70,7 @@ public record EtcdCertificateSurvey(Installation installation, HostKeyTrust trus
                 }
             }
         }
-        failure.map(finding -> isNew ? finding : Findings.atMostWarning(finding))
+        failure.map(finding -> isNew ? finding : HostFindings.atMostWarning(finding))
                 .ifPresent(findings);
         return Optional.empty();
     }

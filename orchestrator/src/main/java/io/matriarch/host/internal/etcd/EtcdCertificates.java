@@ -1,11 +1,11 @@
 package io.matriarch.host.internal.etcd;
 
 import io.matriarch.host.Finding;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSteps;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SubjectNames;
 import io.matriarch.lease.EtcdClientFiles;
 import io.matriarch.lease.internal.admin.LoginFiles;
@@ -155,7 +155,7 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
     }
 
     private static Changes refuse(String why) {
-        return Changes.of(Findings.error(
+        return Changes.of(HostFindings.error(
                 "etcd",
                 "certificates",
                 why,
@@ -179,16 +179,16 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
         return new Changes(hosts, clients, List.of(), Optional.of(authority));
     }
 
-    private List<Step> steps(Member member, CertificateAuthority authority) {
-        var steps = new ArrayList<Step>();
+    private List<PrepareStep> steps(Member member, CertificateAuthority authority) {
+        var steps = new ArrayList<PrepareStep>();
         if (member.authority().isEmpty()) {
-            steps.add(new Step.WriteSecret(
+            steps.add(new PrepareStep.WriteSecret(
                     AUTHORITY_FILE, "root", "600", joined(authority.keyPem(), authority.chainPem())));
         }
         if (member.trusted()
                 .filter(text -> text.contains(authority.trustedPem()))
                 .isEmpty()) {
-            steps.add(new Step.WriteSecret(TRUST_FILE, "root", "644", new Secret(authority.trustedPem())));
+            steps.add(new PrepareStep.WriteSecret(TRUST_FILE, "root", "644", new Secret(authority.trustedPem())));
         }
         // Earlier names stay: running clusters, and those of other inventories, verify against them.
         var names = new TreeSet<>(presentNames(member));
@@ -199,7 +199,7 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
         if (hasNewName || !isCurrent(member.certificate(), authority)) {
             var issued = authority.issue(new Subject(MEMBER_NAME, List.copyOf(names)), now);
             steps.add(
-                    new Step.WriteSecret(MEMBER_FILE, "etcd", "640", joined(issued.keyPem(), issued.certificatePem())));
+                    new PrepareStep.WriteSecret(MEMBER_FILE, "etcd", "640", joined(issued.keyPem(), issued.certificatePem())));
         }
         return steps;
     }

@@ -4,7 +4,7 @@ import io.matriarch.host.Finding;
 import io.matriarch.host.internal.etcd.EtcdStatus.Answering;
 import io.matriarch.host.internal.etcd.EtcdStatus.Cluster;
 import io.matriarch.host.internal.etcd.EtcdStatus.Unreachable;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +29,7 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
         for (var status : statuses) {
             switch (status) {
                 case Unreachable(var url, var why) ->
-                    findings.add(Findings.error(
+                    findings.add(HostFindings.error(
                             ETCD,
                             "reachable",
                             "%s is unreachable: %s".formatted(url, why),
@@ -53,8 +53,8 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
 
     private static Finding leader(Answering member) {
         return member.hasLeader()
-                ? Findings.ok(ETCD, "reachable", member.url())
-                : Findings.error(
+                ? HostFindings.ok(ETCD, "reachable", member.url())
+                : HostFindings.error(
                         ETCD,
                         "reachable",
                         member.url() + " has no leader",
@@ -71,7 +71,7 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
                 .distinct()
                 .count();
         if (ids > 1) {
-            return List.of(Findings.error(
+            return List.of(HostFindings.error(
                     ETCD,
                     "members",
                     "the endpoints belong to %d different etcd clusters".formatted(ids),
@@ -87,9 +87,9 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
         var login = "check matriarch.etcd.user and .password; that user must read and write pg_namespace";
         return switch (cluster) {
             case Cluster.LoginRefused(var why) ->
-                List.of(Findings.error(ETCD, "access", "etcd refuses the login: " + why, login));
+                List.of(HostFindings.error(ETCD, "access", "etcd refuses the login: " + why, login));
             case Cluster.Unknown(var why) ->
-                List.of(Findings.warning(
+                List.of(HostFindings.warning(
                         ETCD,
                         "members",
                         "members and alarms were not checked: " + why,
@@ -98,15 +98,15 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
                 Stream.concat(
                                 Stream.of(members(known.members()), alarms(known.alarms())),
                                 known.readError().stream()
-                                        .map(why -> Findings.error(ETCD, "access", "a read has failed: " + why, login)))
+                                        .map(why -> HostFindings.error(ETCD, "access", "a read has failed: " + why, login)))
                         .toList();
         };
     }
 
     private static Finding members(int count) {
         return count >= 3
-                ? Findings.ok(ETCD, "members", count + " members")
-                : Findings.warning(
+                ? HostFindings.ok(ETCD, "members", count + " members")
+                : HostFindings.warning(
                         ETCD,
                         "members",
                         "etcd has %s; while one is down, no failover is possible"
@@ -116,9 +116,9 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
 
     private static Finding alarms(List<String> alarms) {
         if (alarms.isEmpty()) {
-            return Findings.ok(ETCD, "alarms", "none");
+            return HostFindings.ok(ETCD, "alarms", "none");
         }
-        return Findings.error(
+        return HostFindings.error(
                 ETCD,
                 "alarms",
                 "etcd has raised %s and takes no writes, so no failover is possible"
@@ -130,22 +130,22 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
 
     private List<Finding> quota(Answering largest) {
         var quota = largest.quotaBytes();
-        var message = "%s of %s used".formatted(Findings.size(largest.sizeBytes()), Findings.size(quota));
+        var message = "%s of %s used".formatted(HostFindings.size(largest.sizeBytes()), HostFindings.size(quota));
         var findings = new ArrayList<Finding>();
         findings.add(
                 largest.sizeBytes() >= quota / 2
-                        ? Findings.warning(
+                        ? HostFindings.warning(
                                 ETCD,
                                 "quota",
                                 message,
                                 "run etcdctl compact REVISION and etcdctl defrag --cluster, or raise --quota-backend-bytes")
-                        : Findings.ok(ETCD, "quota", message));
+                        : HostFindings.ok(ETCD, "quota", message));
         if (quota < declaredQuotaBytes) {
-            findings.add(Findings.warning(
+            findings.add(HostFindings.warning(
                     ETCD,
                     "quota",
                     "etcd's quota of %s is below pg_etcd_quota (%s), so agents warn and compact too late"
-                            .formatted(Findings.size(quota), Findings.size(declaredQuotaBytes)),
+                            .formatted(HostFindings.size(quota), HostFindings.size(declaredQuotaBytes)),
                     "set pg_etcd_quota: " + quota));
         }
         return findings;
@@ -154,20 +154,20 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
     private Finding compaction(Answering member) {
         var remedy = "set ETCD_AUTO_COMPACTION_RETENTION=1h on every member, and restart them one at a time";
         if (retentions.stream().anyMatch(retention -> retention.matches("0+[a-z]*"))) {
-            return Findings.warning(ETCD, "compaction", "automatic compaction is off on a member", remedy);
+            return HostFindings.warning(ETCD, "compaction", "automatic compaction is off on a member", remedy);
         }
         if (!retentions.isEmpty()) {
-            return Findings.ok(ETCD, "compaction", "automatic, retention " + retentions.getFirst());
+            return HostFindings.ok(ETCD, "compaction", "automatic, retention " + retentions.getFirst());
         }
         if (member.compactedRevision() > 0) {
-            return Findings.ok(
+            return HostFindings.ok(
                     ETCD,
                     "compaction",
                     "compacted up to revision %d of %d".formatted(member.compactedRevision(), member.revision()));
         }
         return member.revision() < YOUNG_REVISIONS
-                ? Findings.ok(ETCD, "compaction", "not needed yet at revision " + member.revision())
-                : Findings.warning(
+                ? HostFindings.ok(ETCD, "compaction", "not needed yet at revision " + member.revision())
+                : HostFindings.warning(
                         ETCD,
                         "compaction",
                         "none of %d revisions has been compacted".formatted(member.revision()),

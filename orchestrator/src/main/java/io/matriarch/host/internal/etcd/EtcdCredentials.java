@@ -1,7 +1,7 @@
 package io.matriarch.host.internal.etcd;
 
 import io.matriarch.host.Finding;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostSteps;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.runtime.Sleeper;
@@ -33,7 +33,7 @@ public record EtcdCredentials(
         try {
             return userSteps.isEmpty() ? Optional.empty() : users.orElseThrow().apply(progress, sleeper);
         } catch (IOException failed) {
-            return Optional.of(Findings.error(
+            return Optional.of(HostFindings.error(
                     "etcd",
                     "logins",
                     "the users for pg_etcd_login may be incomplete: " + failed.getMessage(),

@@ -3,10 +3,10 @@ package io.matriarch.host.internal.etcd;
 import com.google.common.hash.Hashing;
 import io.matriarch.host.Finding;
 import io.matriarch.host.internal.etcd.EtcdCertificates.Member;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSteps;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.lease.EtcdClientFiles;
 import io.matriarch.lease.internal.admin.ClusterLogin;
@@ -100,7 +100,7 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
         return declared.stream()
                 .filter(login -> urls.stream().map(files.of(login)::file).noneMatch(Files::exists))
                 .map(
-                        login -> Findings.error(
+                        login -> HostFindings.error(
                                 login.cluster().value(),
                                 "logins",
                                 "pg_etcd_login is true, but it needs an etcd that prepare has set up with TLS, SSH access to a host of the group etcd, and no certificates in matriarch.etcd",
@@ -140,11 +140,11 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
         return due;
     }
 
-    private List<Step> steps(Member member, CertificateAuthority authority) {
+    private List<PrepareStep> steps(Member member, CertificateAuthority authority) {
         // The JSON gateway, which patronictl uses, accepts only a certificate without a common name.
         var patronictl = renewal(
                 member, PATRONICTL_FILE, new Subject("", List.of(), Optional.of(EtcdUsers.PATRONICTL)), authority);
-        var steps = new ArrayList<Step>();
+        var steps = new ArrayList<PrepareStep>();
         if (patronictl.isPresent() || !member.loginFiles().containsKey(PATRONICTL_CONFIG)) {
             steps.add(write(PATRONICTL_CONFIG, patronictlConfig(member.host(), password(authority))));
         }
@@ -175,7 +175,7 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
                         password.value()));
     }
 
-    private Optional<Step> renewal(Member member, String file, Subject subject, CertificateAuthority authority) {
+    private Optional<PrepareStep> renewal(Member member, String file, Subject subject, CertificateAuthority authority) {
         if (certificates.isCurrent(Optional.ofNullable(member.loginFiles().get(file)), authority)) {
             return Optional.empty();
         }
@@ -183,7 +183,7 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
         return Optional.of(write(file, EtcdCertificates.joined(issued.keyPem(), issued.certificatePem())));
     }
 
-    private static Step write(String file, Secret text) {
-        return new Step.WriteSecret(EtcdCertificates.DIRECTORY + "/" + file, "root", "600", text);
+    private static PrepareStep write(String file, Secret text) {
+        return new PrepareStep.WriteSecret(EtcdCertificates.DIRECTORY + "/" + file, "root", "600", text);
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.host.internal.etcd;
 
 import io.matriarch.host.Finding;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ public record EtcdMembership(
                 .filter(member -> group.stream().noneMatch(host -> host.name().equals(member.host())))
                 .toList();
         if (!mayRemove) {
-            undeclared.forEach(member -> findings.add(Findings.warning(
+            undeclared.forEach(member -> findings.add(HostFindings.warning(
                     "etcd",
                     "members",
                     "the member %s is not in the group etcd".formatted(member.host()),
@@ -95,7 +95,7 @@ public record EtcdMembership(
             }
         }
         leaving.stream().filter(EtcdMembership::votes).map(Remove::new).forEach(steps::add);
-        rehearse(steps).ifPresent(findings::add);
+        firstUnsafeStep(steps).ifPresent(findings::add);
         return new Changes(steps, findings);
     }
 
@@ -106,7 +106,7 @@ public record EtcdMembership(
     private Optional<Finding> obstacle(HostSpec host) {
         return isEmpty(host.name())
                 ? Optional.empty()
-                : Optional.of(Findings.error(
+                : Optional.of(HostFindings.error(
                         host.name(),
                         "etcd",
                         "the host has an etcd, or the data of one, and is no member of the group's; it is left alone",
@@ -115,7 +115,7 @@ public record EtcdMembership(
     }
 
     /** The first step that etcd would refuse, or after which it or a cluster would be unavailable. */
-    private Optional<Finding> rehearse(List<Change> steps) {
+    private Optional<Finding> firstUnsafeStep(List<Change> steps) {
         var now = new ArrayList<>(members);
         for (var step : steps) {
             switch (step) {
@@ -168,7 +168,7 @@ public record EtcdMembership(
     }
 
     private static Optional<Finding> refuse(String message, String remedy) {
-        return Optional.of(Findings.error("etcd", "members", message, remedy));
+        return Optional.of(HostFindings.error("etcd", "members", message, remedy));
     }
 
     static boolean votes(Member member) {

@@ -1,12 +1,12 @@
 package io.matriarch.host.internal.etcd;
 
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.host.internal.survey.HostFacts;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSpec.EtcdPorts;
-import io.matriarch.host.internal.survey.Plan;
-import io.matriarch.host.internal.survey.Resources;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.HostPlan;
+import io.matriarch.host.internal.survey.HostScripts;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.ssh.AgentUnit.RootFile;
 import java.util.List;
@@ -40,21 +40,21 @@ public record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, S
         return facts.has("etcd", "initial-cluster");
     }
 
-    public Plan plan(SurveyedHost host) {
+    public HostPlan plan(SurveyedHost host) {
         var facts = host.facts();
         if (host.spec().etcd().isEmpty()) {
-            return Plan.NOTHING;
+            return HostPlan.NOTHING;
         }
         if (isConfigured(facts)) {
             return isBootstrapped() || facts.answer("etcd", "initial-cluster").equals(Optional.of(initialCluster()))
-                    ? run(host, Plan.NOTHING)
+                    ? run(host, HostPlan.NOTHING)
                     : refuse(
                             host,
                             CONFIG_FILE + " names other members than the inventory, and etcd has not run yet",
                             "delete that file on every member, and run prepare again");
         }
         if (answering.contains(host.name())) {
-            return Plan.NOTHING;
+            return HostPlan.NOTHING;
         }
         if (hasAnyEtcd(facts)) {
             return refuse(
@@ -71,7 +71,7 @@ public record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, S
         }
         return run(
                 host,
-                Plan.of(new Step.WriteFile(
+                HostPlan.of(new PrepareStep.WriteFile(
                         new RootFile(
                                 CONFIG_FILE, "644", configuration(host.spec(), initialCluster(), "new", encrypts())),
                         true)));
@@ -87,24 +87,24 @@ public record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, S
     }
 
     /** For a host that {@code members} already include. */
-    static List<Step> join(HostSpec host, List<EtcdMembership.Member> members, boolean encrypted) {
+    static List<PrepareStep> join(HostSpec host, List<EtcdMembership.Member> members, boolean encrypted) {
         var cluster = members.stream()
                 .map(member -> name(member.host()) + "=" + member.peerUrl())
                 .collect(Collectors.joining(","));
         return List.of(
-                new Step.WriteFile(
+                new PrepareStep.WriteFile(
                         new RootFile(CONFIG_FILE, "644", configuration(host, cluster, "existing", encrypted)), true),
-                new Step.StartUnit(UNIT));
+                new PrepareStep.StartUnit(UNIT));
     }
 
-    private static Plan run(SurveyedHost host, Plan configuration) {
+    private static HostPlan run(SurveyedHost host, HostPlan configuration) {
         var facts = host.facts();
         var plan = install(host, configuration);
         var runs = facts.isEnabled(UNIT) && facts.isInState(UNIT, "active", "activating");
-        return runs || !facts.hasSystemd() ? plan : plan.and(Plan.of(new Step.StartUnit(UNIT)));
+        return runs || !facts.hasSystemd() ? plan : plan.and(HostPlan.of(new PrepareStep.StartUnit(UNIT)));
     }
 
-    public static Plan install(SurveyedHost host, Plan configuration) {
+    public static HostPlan install(SurveyedHost host, HostPlan configuration) {
         var facts = host.facts();
         if (!facts.hasSystemd()) {
             return refuse(host, "the host does not run systemd", "set etcd up by hand, as docs/etcd.md describes");
@@ -112,18 +112,18 @@ public record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, S
         var plan = configuration;
         if (!facts.has("etcd", "package")) {
             plan = plan.and(
-                    Plan.of(new Step.InstallPackages(List.of("etcd-server", "etcd-client"), List.of("etcd.service"))));
+                    HostPlan.of(new PrepareStep.InstallPackages(List.of("etcd-server", "etcd-client"), List.of("etcd.service"))));
         }
         var unit = facts.answer("checksum", UNIT_FILE);
         if (unit.orElse(RELEASED_UNIT).equals(RELEASED_UNIT)) {
             plan = plan.and(
-                    Plan.of(new Step.WriteFile(new RootFile(UNIT_FILE, "644", Resources.ETCD_UNIT), unit.isEmpty())));
+                    HostPlan.of(new PrepareStep.WriteFile(new RootFile(UNIT_FILE, "644", HostScripts.ETCD_UNIT), unit.isEmpty())));
         }
         return plan;
     }
 
-    private static Plan refuse(SurveyedHost host, String message, String remedy) {
-        return Plan.of(Findings.error(host.name(), "etcd", message, remedy));
+    private static HostPlan refuse(SurveyedHost host, String message, String remedy) {
+        return HostPlan.of(HostFindings.error(host.name(), "etcd", message, remedy));
     }
 
     private static String configuration(HostSpec member, String cluster, String state, boolean encrypted) {
@@ -161,8 +161,8 @@ public record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, S
     }
 
     /** Whether this step configures a new member with TLS. */
-    public static boolean enablesTls(Step step) {
-        return step instanceof Step.WriteFile(var file, var _) && file.text().contains(EtcdCertificates.SETTINGS);
+    public static boolean enablesTls(PrepareStep step) {
+        return step instanceof PrepareStep.WriteFile(var file, var _) && file.text().contains(EtcdCertificates.SETTINGS);
     }
 
     private static String listening(String url, boolean encrypted) {

@@ -5,7 +5,7 @@ import io.matriarch.host.internal.survey.CertificateChecks;
 import io.matriarch.host.internal.survey.CertificateChecks.Named;
 import io.matriarch.host.internal.survey.Installation;
 import io.matriarch.host.internal.survey.Parallel;
-import io.matriarch.host.internal.survey.Program;
+import io.matriarch.host.internal.survey.ProgramVersions;
 import io.matriarch.host.internal.survey.SurveyedHost;
 import io.matriarch.host.internal.survey.Topology;
 import io.matriarch.lease.EtcdChoice;
@@ -100,7 +100,7 @@ public record EtcdSurvey(Installation installation, Topology topology) {
                     .filter(EtcdStatus.Answering.class::isInstance)
                     .flatMap(member -> group.probe().flatMap(probe -> probe.version(member.url())).stream())
                     .distinct()
-                    .flatMap(version -> Program.ETCD
+                    .flatMap(version -> ProgramVersions.ETCD
                             .check(
                                     "etcd",
                                     version,

@@ -1,7 +1,7 @@
 package io.matriarch.host.internal.etcd;
 
 import io.matriarch.host.Finding;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.lease.internal.admin.ClusterLogin;
 import io.matriarch.lease.internal.admin.LoginFiles;
 import io.matriarch.protocol.agent.Secret;
@@ -148,7 +148,7 @@ record EtcdUsers(
             return probe.ask(urls, etcd -> {
                 var authenticates = etcd.authenticates();
                 if (authenticates && needsShared && !etcd.hasOwnRole(LoginFiles.SHARED_USER)) {
-                    return Findings.error(
+                    return HostFindings.error(
                             "etcd",
                             "logins",
                             "etcd lacks the user %s, so it refuses the clusters without pg_etcd_login"
@@ -156,12 +156,12 @@ record EtcdUsers(
                             remedy);
                 }
                 if (!authenticates && !logins.isEmpty()) {
-                    return Findings.error(
+                    return HostFindings.error(
                             "etcd", "logins", "authentication is off, so pg_etcd_login confines no cluster", remedy);
                 }
                 for (var login : logins) {
                     if (!etcd.hasOwnRole(login.user())) {
-                        return Findings.error(
+                        return HostFindings.error(
                                 "etcd",
                                 "logins",
                                 "%s has pg_etcd_login, but etcd lacks the user %s or its role"
@@ -169,13 +169,13 @@ record EtcdUsers(
                                 remedy);
                     }
                 }
-                return Findings.ok(
+                return HostFindings.ok(
                         "etcd",
                         "logins",
                         "each cluster with pg_etcd_login has its user; docs/etcd.md says what is not confined");
             });
         } catch (IOException failed) {
-            return Findings.warning("etcd", "logins", "the users were not checked: " + failed.getMessage(), remedy);
+            return HostFindings.warning("etcd", "logins", "the users were not checked: " + failed.getMessage(), remedy);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.host.internal.etcd;
 
 import io.matriarch.host.Finding;
-import io.matriarch.host.internal.survey.Findings;
+import io.matriarch.host.internal.survey.HostFindings;
 import io.matriarch.lease.LeaderKeys;
 import io.matriarch.lease.internal.admin.ClusterLogin;
 import io.matriarch.lease.internal.admin.EtcdAdmin;
@@ -40,7 +40,7 @@ final class ForeignClusters {
         return prefixes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        Findings.error(
+                        HostFindings.error(
                                 "etcd",
                                 "logins",
                                 "pg_etcd_login needs authentication, which stays off: Patroni or another client has live keys under %s, and no etcd user of its own may write them, so its primary would be demoted"

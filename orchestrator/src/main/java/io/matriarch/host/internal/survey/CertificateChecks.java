@@ -31,12 +31,12 @@ public record CertificateChecks(Instant now) {
         var problems = certificates.stream()
                 .filter(this::isNearExpiry)
                 .map(named -> named.notAfter().isAfter(now)
-                        ? Findings.warning("etcd", "certificates", named.expiry("expires"), REMEDY)
-                        : Findings.error("etcd", "certificates", named.expiry("expired"), REMEDY))
+                        ? HostFindings.warning("etcd", "certificates", named.expiry("expires"), REMEDY)
+                        : HostFindings.error("etcd", "certificates", named.expiry("expired"), REMEDY))
                 .toList();
         return problems.isEmpty()
                 ? certificates.stream().min(Comparator.comparing(Named::notAfter)).stream()
-                        .map(first -> Findings.ok("etcd", "certificates", first.expiry("is the first to expire,")))
+                        .map(first -> HostFindings.ok("etcd", "certificates", first.expiry("is the first to expire,")))
                         .toList()
                 : problems;
     }

@@ -34,11 +34,11 @@ public enum Distribution {
             return Stream.of("-server", "-contrib").map(part -> name.replace("-", "") + part);
         }
         return switch (name) {
-            case "postgresql" -> onRhel("postgresql-" + Program.POSTGRESQL.onDebian13);
+            case "postgresql" -> onRhel("postgresql-" + ProgramVersions.POSTGRESQL.onDebian13);
             case "etcd-server", "etcd-client" -> Stream.of("etcd");
             case "iproute2" -> Stream.of("iproute");
             case "iputils-arping" -> Stream.of("iputils");
-            case "prometheus-postgres-exporter" -> Stream.of(Program.EXPORTER.title);
+            case "prometheus-postgres-exporter" -> Stream.of(ProgramVersions.EXPORTER.title);
             default -> Stream.of(name);
         };
     }
@@ -59,7 +59,7 @@ public enum Distribution {
     private String withDnf(List<String> packages) {
         var parts = new ArrayList<String>();
         var rpms = packages.stream()
-                .filter(name -> !name.equals(Program.EXPORTER.title))
+                .filter(name -> !name.equals(ProgramVersions.EXPORTER.title))
                 .toList();
         if (!rpms.isEmpty()) {
             parts.add("as root, with the repositories of %s and EPEL: dnf install %s"

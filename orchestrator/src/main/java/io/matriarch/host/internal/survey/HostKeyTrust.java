@@ -111,7 +111,7 @@ public final class HostKeyTrust implements AutoCloseable {
                         : new Verdict.Added(new Addition(subject, key, "from " + file));
             case Result.Changed(var key, var file) ->
                 new Verdict.Refused(
-                        Findings.error(
+                        HostFindings.error(
                                 subject,
                                 "host-key",
                                 "the host key %s differs from the one in %s".formatted(key.fingerprint(), file),
@@ -119,7 +119,7 @@ public final class HostKeyTrust implements AutoCloseable {
             case Result.Unknown(var key) ->
                 acceptNew
                         ? new Verdict.Added(new Addition(subject, key, "new"))
-                        : new Verdict.Refused(Findings.error(
+                        : new Verdict.Refused(HostFindings.error(
                                 subject,
                                 "host-key",
                                 "the host key %s is not in %s".formatted(key.fingerprint(), recorded),

@@ -45,7 +45,7 @@ public record HostSpec(NodeAddress address, SshOptions ssh, List<Instance> insta
         /** The ports that it listens on, with the inventory key of each. */
         public SortedMap<Integer, String> ports() {
             var ports = new TreeMap<Integer, String>();
-            var sidecars = settings.around();
+            var sidecars = settings.sidecars();
             ports.put(settings.port(), "pg_port");
             ports.put(settings.restPort(), "patroni_port");
             sidecars.pooler().ifPresent(pooler -> {

@@ -38,7 +38,7 @@ public record Installation(MatriarchConfig config, Account account) {
         var current = Account.current();
         var account = isPackaged ? Account.named(SERVICE_USER).orElse(current) : current;
         if (!account.name().equals(current.name()) && !current.isRoot()) {
-            findings.add(Findings.error(
+            findings.add(HostFindings.error(
                     ORCHESTRATOR,
                     "configuration",
                     "%s cannot read the files of the service user %s".formatted(current.name(), account.name()),
@@ -47,7 +47,7 @@ public record Installation(MatriarchConfig config, Account account) {
         }
         return switch (read(file, account, environment)) {
             case ConfigReading.Invalid(var errors) -> {
-                errors.forEach(error -> findings.add(Findings.error(
+                errors.forEach(error -> findings.add(HostFindings.error(
                         ORCHESTRATOR,
                         "configuration",
                         error.sentence(),
@@ -55,7 +55,7 @@ public record Installation(MatriarchConfig config, Account account) {
                 yield Optional.empty();
             }
             case ConfigReading.Loaded loaded -> {
-                findings.add(Findings.ok(
+                findings.add(HostFindings.ok(
                         ORCHESTRATOR, "configuration", file.map(Path::toString).orElse("the defaults")));
                 yield Optional.of(new Installation(loaded.config(), account));
             }

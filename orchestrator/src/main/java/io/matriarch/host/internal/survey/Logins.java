@@ -1,7 +1,7 @@
 package io.matriarch.host.internal.survey;
 
 import io.matriarch.host.Finding;
-import io.matriarch.host.Options;
+import io.matriarch.host.HostCommandOptions;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.ssh.ShellSession;
 import io.matriarch.ssh.ShellSession.Connection;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param acceptedKeys the administrator's key that each host has accepted. It is tried first, because sshd blocks a
  *     source after a few refused logins
  */
-public record Logins(SshSettings orchestrator, Options options, Account operator, Map<NodeAddress, Path> acceptedKeys) {
+public record Logins(SshSettings orchestrator, HostCommandOptions options, Account operator, Map<NodeAddress, Path> acceptedKeys) {
 
     public static final Duration PROBE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -123,7 +123,7 @@ public record Logins(SshSettings orchestrator, Options options, Account operator
             case Connection.Opened _ -> Optional.empty();
             case Connection.Unreachable(var why) -> Optional.of(unreachable(host.name(), why));
             case Connection.Refused(var why) ->
-                Optional.of(Findings.error(
+                Optional.of(HostFindings.error(
                         host.name(),
                         "sudo",
                         why,
@@ -134,7 +134,7 @@ public record Logins(SshSettings orchestrator, Options options, Account operator
     }
 
     static Finding unreachable(String subject, String why) {
-        return Findings.error(
+        return HostFindings.error(
                 subject,
                 "ssh",
                 why,

@@ -55,7 +55,7 @@ public record NodeLayout(
     }
 
     private static Optional<String> repository(ClusterSettings settings, int number) {
-        return settings.around()
+        return settings.sidecars()
                 .backups()
                 .filter(backups -> !backups.isRemote(number))
                 .map(backups -> BackrestOptions.repository(backups, number).get("path"));

@@ -1,7 +1,7 @@
 package io.matriarch.host.internal.survey;
 
 import io.matriarch.protocol.spec.MetricsSpec;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import java.util.Optional;
 
 /** The programs beside PostgreSQL that an inventory can turn on, and Debian's packages of them. */
@@ -21,7 +21,7 @@ public enum Sidecar {
         this.debianPackage = debianPackage;
     }
 
-    public boolean isUsedBy(Periphery sidecars) {
+    public boolean isUsedBy(SidecarSettings sidecars) {
         return switch (this) {
             case HAPROXY -> sidecars.balancer().isPresent();
             case PGBOUNCER -> sidecars.pooler().isPresent();

@@ -4,7 +4,7 @@ import io.matriarch.host.InventorySource;
 import io.matriarch.host.internal.survey.HostSpec.Instance;
 import io.matriarch.host.internal.survey.HostSpec.SshOptions;
 import io.matriarch.inventory.Inventory;
-import io.matriarch.inventory.UnsaidBackups;
+import io.matriarch.inventory.DefaultBackups;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.InstanceState;
 import io.matriarch.protocol.id.ClusterName;
@@ -32,7 +32,7 @@ public record Topology(List<HostSpec> hosts, List<List<String>> etcdGroups) {
 
     /** @param current the server's clusters, which decide whether backups are on where the inventory does not say */
     public static Topology of(InventorySource source, Map<ClusterName, ClusterState> current) {
-        Inventory inventory = UnsaidBackups.decided(source.inventory(), current);
+        Inventory inventory = DefaultBackups.decided(source.inventory(), current);
         var hosts = new TreeMap<NodeAddress, HostSpec>();
         inventory
                 .clusters()

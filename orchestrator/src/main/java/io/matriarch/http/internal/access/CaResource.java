@@ -2,7 +2,7 @@ package io.matriarch.http.internal.access;
 
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.http.ApiTls;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
@@ -26,10 +26,10 @@ public record CaResource(ApiTls tls) {
     }
 
     private CompletionStage<HttpResponse> get(Call call) {
-        call.allowing();
+        call.checkParameters();
         var authority =
                 tls.authority().orElseThrow(() -> new Rejection(Fault.NO_SUCH_RESOURCE, "this server has no CA"));
         return CompletableFuture.completedStage(
-                Answers.json(200, new CaBody(authority.trustedPem(), authority.notAfter())));
+                Responses.json(200, new CaBody(authority.trustedPem(), authority.notAfter())));
     }
 }

@@ -2,7 +2,7 @@ package io.matriarch.http.internal.access;
 
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.access.TokenText;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
@@ -14,7 +14,7 @@ import io.matriarch.http.internal.route.Reply;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.CallerBody;
 import io.matriarch.http.wire.NoBody;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.http.wire.TokenBody;
 import io.matriarch.http.wire.TokenRequest;
 import io.matriarch.http.wire.internal.RequestLimits;
@@ -45,11 +45,11 @@ public final class TokenResource {
             Parameter.path("token", String.class, "The token's name.").suchAs("alice");
 
     private static final Logger LOG = LoggerFactory.getLogger(TokenResource.class);
-    private static final Duration USUAL_LIFETIME = Duration.ofSeconds(RequestLimits.USUAL_TOKEN_SECONDS);
-    private static final Duration LONGEST_LIFETIME = Duration.ofSeconds(RequestLimits.LONGEST_TOKEN_SECONDS);
+    private static final Duration DEFAULT_LIFETIME = Duration.ofSeconds(RequestLimits.DEFAULT_TOKEN_SECONDS);
+    private static final Duration MAX_LIFETIME = Duration.ofSeconds(RequestLimits.LONGEST_TOKEN_SECONDS);
 
     /** Every request with a named token reads them all. */
-    private static final int MOST_ACTIVE = 1_000;
+    private static final int MAX_ACTIVE = 1_000;
 
     private final TokenStore store;
     private final InstantSource clock;
@@ -66,7 +66,7 @@ public final class TokenResource {
     /** @param all every route of the server, for the list of what a caller may do */
     public List<Route> routes(Supplier<List<Route>> all, boolean tokenRequired) {
         return List.of(
-                Route.get("/v1/whoami", call -> whoami(call.allowing(), all.get(), tokenRequired))
+                Route.get("/v1/whoami", call -> whoami(call.checkParameters(), all.get(), tokenRequired))
                         .checkingScope()
                         .withContract(Contract.of("Get the caller's name, role and permitted operations.")
                                 .returning(CallerBody.class, "The caller.")
@@ -100,19 +100,19 @@ public final class TokenResource {
                 .toList();
         var expires = call.login().token().map(StoredToken::expires);
         return CompletableFuture.completedStage(
-                Answers.json(200, CallerBody.of(call.caller(), expires, tokenRequired, operations)));
+                Responses.json(200, CallerBody.of(call.caller(), expires, tokenRequired, operations)));
     }
 
     private CompletionStage<HttpResponse> list(Call call) {
-        call.allowing();
+        call.checkParameters();
         return CompletableFuture.supplyAsync(store::list, blocking)
-                .thenApply(tokens -> Answers.json(
+                .thenApply(tokens -> Responses.json(
                         200,
                         tokens.stream().map(token -> TokenBody.of(token, now())).toList()));
     }
 
     private CompletionStage<HttpResponse> create(Call call, boolean tokenRequired) {
-        var request = Bodies.read(call.allowing(), TokenRequest.class);
+        var request = Bodies.read(call.checkParameters(), TokenRequest.class);
         var by = call.attribution();
         var text = TokenText.generate(secure);
         var now = now();
@@ -127,8 +127,8 @@ public final class TokenResource {
                         + " set matriarch.http.token-file to require one")
                 .filter(_ -> !tokenRequired);
         return CompletableFuture.runAsync(() -> store(token, by), blocking)
-                .thenApply(_ -> Answers.with(
-                        Answers.json(201, TokenBody.of(token, now).withToken(Optional.of(text.value())).withWarning(warning)),
+                .thenApply(_ -> Responses.with(
+                        Responses.json(201, TokenBody.of(token, now).withToken(Optional.of(text.value())).withWarning(warning)),
                         "Cache-Control",
                         "no-store"));
     }
@@ -137,7 +137,7 @@ public final class TokenResource {
         var active = store.list().stream()
                 .filter(other -> other.state(token.created()) == StoredToken.State.ACTIVE)
                 .count();
-        if (active >= MOST_ACTIVE) {
+        if (active >= MAX_ACTIVE) {
             throw new Rejection(
                     Fault.TOO_MANY_TOKENS,
                     "there are %d active tokens, which is the limit; revoke one".formatted(active));
@@ -158,7 +158,7 @@ public final class TokenResource {
         var name = request.name();
         if (!TokenText.isName(name)) {
             throw Bodies.invalid(
-                    "/name", "'%s': %s".formatted(Shown.of(TokenText.redacted(name)), TokenText.NAME_RULE));
+                    "/name", "'%s': %s".formatted(SafeText.of(TokenText.redacted(name)), TokenText.NAME_RULE));
         }
         ApiRole role;
         try {
@@ -182,17 +182,17 @@ public final class TokenResource {
     }
 
     private static Duration lifetime(TokenRequest request) {
-        var seconds = request.expiresInSeconds().orElse(USUAL_LIFETIME.toSeconds());
-        if (seconds < 1 || seconds > LONGEST_LIFETIME.toSeconds()) {
+        var seconds = request.expiresInSeconds().orElse(DEFAULT_LIFETIME.toSeconds());
+        if (seconds < 1 || seconds > MAX_LIFETIME.toSeconds()) {
             throw Bodies.invalid(
                     "/expiresInSeconds",
-                    "a token must expire after 1 second to %d days".formatted(LONGEST_LIFETIME.toDays()));
+                    "a token must expire after 1 second to %d days".formatted(MAX_LIFETIME.toDays()));
         }
         return Duration.ofSeconds(seconds);
     }
 
     private CompletionStage<HttpResponse> revoke(Call call) {
-        Bodies.read(call.allowing(), NoBody.class);
+        Bodies.read(call.checkParameters(), NoBody.class);
         var name = call.captures().getOrDefault("token", "");
         if (!TokenText.isName(name)) {
             throw new Rejection(Fault.INVALID_NAME, TokenText.NAME_RULE);
@@ -203,7 +203,7 @@ public final class TokenResource {
                     var token = found.orElseThrow(() -> new Rejection(
                             Fault.NO_SUCH_TOKEN, "there is no token %s; see matriarch token list".formatted(name)));
                     LOG.info("token {} revoked {}", name, by.sentence());
-                    return Answers.json(200, TokenBody.of(token, now()));
+                    return Responses.json(200, TokenBody.of(token, now()));
                 });
     }
 

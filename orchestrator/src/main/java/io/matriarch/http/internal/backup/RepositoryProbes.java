@@ -1,6 +1,6 @@
 package io.matriarch.http.internal.backup;
 
-import io.matriarch.http.internal.route.Bounded;
+import io.matriarch.http.internal.route.BoundedRequests;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.BackupSpec;
@@ -33,7 +33,7 @@ public record RepositoryProbes(RepositoryHosts hosts, InstantSource clock) {
     private record Ranked(int rank, RepositoryCheck.Probe probe) {}
 
     public static Optional<BackupSpec> backups(DeclaredCluster cluster) {
-        return cluster.spec().settings().around().backups();
+        return cluster.spec().settings().sidecars().backups();
     }
 
     /** @param areDefaults whether all checks are of new clusters' default repositories; these are given less time */
@@ -46,7 +46,7 @@ public record RepositoryProbes(RepositoryHosts hosts, InstantSource clock) {
         }
         queue.sort(Comparator.comparingInt(Ranked::rank));
         var until = clock.instant().plus(areDefaults ? LIMIT_FOR_DEFAULTS : LIMIT);
-        return Bounded.map(queue, AT_ONCE, next -> run(next.probe(), writes, until))
+        return BoundedRequests.map(queue, AT_ONCE, next -> run(next.probe(), writes, until))
                 .thenApply(results -> {
                     var byCluster = results.stream()
                             .collect(Collectors.groupingBy(

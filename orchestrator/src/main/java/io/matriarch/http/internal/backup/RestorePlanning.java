@@ -9,17 +9,17 @@ import io.matriarch.cluster.internal.plan.Planner;
 import io.matriarch.explain.IncidentLog;
 import io.matriarch.http.internal.explain.IncidentLogs;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.cluster.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.RestorePlanner;
 import java.time.InstantSource;
@@ -40,13 +40,13 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
     public CompletionStage<DecisionContext> context(ClusterName cluster) {
         return gateway.view(cluster)
                 .thenApply(view ->
-                        view.orElseThrow(() -> Journal.noSuchCluster(cluster)).context(clock.instant()));
+                        view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster)).context(clock.instant()));
     }
 
     /** Like {@link #context}, with the reported backups, for a command whose plan is computed here. */
     CompletionStage<DecisionContext> contextOfPlan(ClusterName cluster) {
         return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)).contextWithBackups(clock.instant()));
+                .thenApply(view -> view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster)).contextWithBackups(clock.instant()));
     }
 
     /**
@@ -56,17 +56,17 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
      */
     public CompletionStage<RestorePlanner> planner(
             ClusterState state, List<InstanceId> hosts, boolean archivesFirst, Optional<RestoreQuery> query) {
-        var answers = new ConcurrentHashMap<InstanceId, Catalog>();
+        var answers = new ConcurrentHashMap<InstanceId, BackupCatalog>();
         var primary = state.leader().map(Leadership::instance).filter(_ -> archivesFirst && !state.isStandby()).stream()
                 .toList();
         // The first read of a long journal takes as long as reading the repositories, so both run concurrently.
-        var folded = logs.ask(state.name(), IncidentLog::sequence);
+        var journalRead = logs.ask(state.name(), IncidentLog::sequence);
         return read(primary, true, query, answers)
                 .thenCompose(_ ->
                         read(hosts.stream().filter(id -> !primary.contains(id)).toList(), false, query, answers))
-                .thenCompose(_ -> folded.thenCompose(_ -> logs.ask(state.name(), IncidentLog::timelines)))
+                .thenCompose(_ -> journalRead.thenCompose(_ -> logs.ask(state.name(), IncidentLog::timelines)))
                 .thenApply(log -> {
-                    var catalogs = new LinkedHashMap<InstanceId, Catalog>();
+                    var catalogs = new LinkedHashMap<InstanceId, BackupCatalog>();
                     hosts.forEach(id -> catalogs.put(id, answers.get(id)));
                     return new RestorePlanner(
                             catalogs,
@@ -80,7 +80,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
             List<InstanceId> hosts,
             boolean archivesFirst,
             Optional<RestoreQuery> query,
-            Map<InstanceId, Catalog> answers) {
+            Map<InstanceId, BackupCatalog> answers) {
         return CompletableFuture.allOf(hosts.stream()
                 .map(id -> gateway.catalog(id, archivesFirst, query)
                         .thenAccept(catalog -> answers.put(id, catalog))
@@ -89,14 +89,14 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
     }
 
     /** The best plan that its host can carry out. Only hosts that have the best backup are considered. */
-    public CompletionStage<RestorePlan> feasible(ClusterName cluster, RestorePlanner planner, RestoreQuery query) {
+    public CompletionStage<RestorePlan> feasiblePlan(ClusterName cluster, RestorePlanner planner, RestoreQuery query) {
         var plans = plans(cluster, planner, query.restoration());
         var byHost = new LinkedHashMap<InstanceId, RestorePlan>();
         plans.stream()
                 .filter(plan -> plan.backup().equals(plans.getFirst().backup()))
                 .forEach(plan -> byHost.putIfAbsent(plan.host(), plan));
         var check = new RestoreQuery(plans.getFirst().pinned(query.restoration()), query.job(), true);
-        return firstAble(List.copyOf(byHost.keySet()), check)
+        return firstCapableHost(List.copyOf(byHost.keySet()), check)
                 .thenApply(host -> Objects.requireNonNull(byHost.get(host)));
     }
 
@@ -104,23 +104,23 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
      * The first of those hosts whose agent finds no obstacle in time. Fails with a {@link Rejection} if
      * each has an obstacle.
      */
-    public CompletionStage<InstanceId> firstAble(List<InstanceId> hosts, RestoreQuery check) {
-        var answers = new ConcurrentHashMap<InstanceId, Catalog>();
-        Function<InstanceId, Catalog> of = id -> Objects.requireNonNull(answers.get(id));
+    public CompletionStage<InstanceId> firstCapableHost(List<InstanceId> hosts, RestoreQuery check) {
+        var answers = new ConcurrentHashMap<InstanceId, BackupCatalog>();
+        Function<InstanceId, BackupCatalog> of = id -> Objects.requireNonNull(answers.get(id));
         return read(hosts, false, Optional.of(check), answers).thenApply(_ -> {
             var obstacles = hosts.stream()
                     .flatMap(id -> of.apply(id).obstacle().map(why -> id + ": " + why).stream())
                     .collect(Collectors.joining("; "));
             return hosts.stream()
                     .filter(id -> of.apply(id).obstacle().isEmpty())
-                    .filter(_ -> hosts.stream().map(of).noneMatch(Catalog::obstructsEveryHost))
+                    .filter(_ -> hosts.stream().map(of).noneMatch(BackupCatalog::obstructsEveryHost))
                     .findFirst()
                     .orElseThrow(() -> new Rejection(Fault.NOT_RESTORABLE, obstacles));
         });
     }
 
     /** @throws Rejection if no backup reaches the target */
-    private List<RestorePlan> plans(ClusterName cluster, RestorePlanner planner, Restoration asked) {
+    private List<RestorePlan> plans(ClusterName cluster, RestorePlanner planner, RestoreSpec asked) {
         return switch (planner.plan(asked)) {
             case RestorePlanner.Choice.Found(var plans) -> plans;
             case RestorePlanner.Choice.None(var why) ->
@@ -138,7 +138,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
 
     /** Runs the cluster's decider, so that a refusal is found before the repositories are read. */
     public static Decision decide(DecisionContext context, ClusterCommand command) {
-        return ClusterDecider.decide(context.state(), command, context.seen(), context.now(), context.ids());
+        return ClusterDecider.decide(context.state(), command, context.observations(), context.now(), context.ids());
     }
 
     /** @throws Rejection if the cluster would refuse the command */

@@ -5,12 +5,12 @@ import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.http.internal.operation.AffectedClusters;
 import io.matriarch.http.internal.operation.CommandResource;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.RestoreRequest;
@@ -20,11 +20,11 @@ import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.RestorePlanner;
 import java.util.ArrayList;
@@ -57,25 +57,25 @@ public record RestoreResource(RestorePlanning planning) {
     }
 
     private CompletionStage<HttpResponse> recovery(Call call) {
-        return planning.context(call.allowing().cluster())
+        return planning.context(call.checkParameters().cluster())
                 .thenCompose(context -> planning.planner(
                         context.state(),
                         primaryFirst(
                                 context,
                                 _ -> context.state()
                                         .settings()
-                                        .around()
+                                        .sidecars()
                                         .backups()
                                         .isPresent()),
                         false,
                         Optional.empty()))
                 .thenCompose(planner -> planning.gateway()
                         .view(call.cluster())
-                        .thenApply(view -> Answers.json(
+                        .thenApply(view -> Responses.json(
                                 200,
                                 RecoveryBody.of(
                                         planner,
-                                        view.orElseThrow(() -> Journal.noSuchCluster(call.cluster())),
+                                        view.orElseThrow(() -> AsyncJournal.noSuchCluster(call.cluster())),
                                         planning.clock().instant()))));
     }
 
@@ -87,10 +87,10 @@ public record RestoreResource(RestorePlanning planning) {
                     var commands = new CommandResource(planning.gateway());
                     if (planner.catalogs().values().stream()
                             .allMatch(catalog -> catalog.problem().isPresent())) {
-                        return commands.carryOut(_ -> asked).handle(call);
+                        return commands.execute(_ -> asked).handle(call);
                     }
                     return choose(context, planner, asked)
-                            .thenCompose(plan -> commands.carryOut(
+                            .thenCompose(plan -> commands.execute(
                                             _ -> pinned(plan, asked),
                                             made -> completed(made, plan, warnings(context, planner, plan, asked)))
                                     .handle(call));
@@ -107,7 +107,7 @@ public record RestoreResource(RestorePlanning planning) {
                                 RestorePlanning.plan(context, pinned(plan, asked)),
                                 plan,
                                 warnings(context, planner, plan, asked));
-                        return Answers.json(200, RestorePlanBody.of(context, asked.restoration(), plan, made));
+                        return Responses.json(200, RestorePlanBody.of(context, asked.restoration(), plan, made));
                     }));
         });
     }
@@ -124,15 +124,15 @@ public record RestoreResource(RestorePlanning planning) {
 
     private CompletionStage<RestorePlanner> planner(DecisionContext context, ClusterCommand.Restore asked) {
         var state = context.state();
-        var hasBackups = state.settings().around().backups().isPresent() && !state.isStandby();
+        var hasBackups = state.settings().sidecars().backups().isPresent() && !state.isStandby();
         var hosts = primaryFirst(
                 context,
                 id -> hasBackups
-                        && state.instance(id).orElseThrow().spec().role().mayLead()
+                        && state.instance(id).orElseThrow().spec().role().mayBePromoted()
                         && asked.instance()
                                 .map(id::equals)
                                 .orElseGet(() ->
-                                        Standing.of(state, id).differences().isEmpty()));
+                                        HostEligibility.of(state, id).differences().isEmpty()));
         return planning.planner(state, hosts, !hosts.isEmpty(), Optional.of(query(asked)));
     }
 
@@ -148,7 +148,7 @@ public record RestoreResource(RestorePlanning planning) {
 
     private CompletionStage<RestorePlan> choose(
             DecisionContext context, RestorePlanner planner, ClusterCommand.Restore asked) {
-        return planning.feasible(context.state().name(), planner, query(asked))
+        return planning.feasiblePlan(context.state().name(), planner, query(asked))
                 .thenApply(plan -> outsideUpgrade(context.state(), plan));
     }
 
@@ -173,7 +173,7 @@ public record RestoreResource(RestorePlanning planning) {
     private static List<String> warnings(
             DecisionContext context, RestorePlanner planner, RestorePlan plan, ClusterCommand.Restore asked) {
         var warnings = new ArrayList<String>();
-        Standing.of(context.state(), plan.host()).finding().ifPresent(what -> warnings.add(plan.host() + " " + what));
+        HostEligibility.of(context.state(), plan.host()).finding().ifPresent(what -> warnings.add(plan.host() + " " + what));
         if (changesVersion(context.state(), plan)) {
             warnings.add("the cluster returns to PostgreSQL %d, which every host needs; all other members are cloned"
                     .formatted(plan.archive().major()));
@@ -215,16 +215,16 @@ public record RestoreResource(RestorePlanning planning) {
         var consequence =
                 "publishers do not resend what %s received after the target, so copy the subscribed tables again";
         var subscriptions = primaryFirst(
-                        context, id -> context.seen().node(id).word().isPresent())
+                        context, id -> context.observations().node(id).currentReport().isPresent())
                 .stream()
-                .flatMap(id -> context.seen().node(id).storage().integrityOrNone().durability().stream())
+                .flatMap(id -> context.observations().node(id).storage().integrityOrNone().durability().stream())
                 .map(DurabilityReport::subscriptions)
                 .findFirst();
         if (subscriptions.isEmpty()) {
             return Optional.of(
                     "it is not known whether the cluster has subscriptions; " + consequence.formatted("those"));
         }
-        var ofSource = context.state().settings().inside().origin().isPresent()
+        var ofSource = context.state().settings().databaseSettings().origin().isPresent()
                 ? ". If the backup was taken by the source of pg_pitr, they are disabled until you resume them (docs/backups.md)"
                 : "";
         return subscriptions
@@ -233,15 +233,15 @@ public record RestoreResource(RestorePlanning planning) {
     }
 
     private static ClusterCommand.Restore command(Call call) {
-        var body = Bodies.read(call.allowing(), RestoreRequest.class);
+        var body = Bodies.read(call.checkParameters(), RestoreRequest.class);
         var target = Bodies.checked("/target", body.target(), value -> RecoveryTarget.parse(body.to(), value));
         var timeline = body.timeline().map(number -> Bodies.checked("/timeline", number, Timeline::new));
         var restoration = Bodies.checked(
-                "/backup", body.backup(), backup -> new Restoration(target, backup, timeline, false));
+                "/backup", body.backup(), backup -> new RestoreSpec(target, backup, timeline, false));
         var exclusive = Bodies.checked(
                 "/exclusive",
                 body.exclusive().orElse(false),
-                value -> new Restoration(target, restoration.backup(), timeline, value));
+                value -> new RestoreSpec(target, restoration.backup(), timeline, value));
         return new ClusterCommand.Restore(
                 body.instance().map(value -> Bodies.checked("/instance", value, InstanceId::parse)),
                 exclusive.acceptingInvalid(body.acceptInvalidDatabases().orElse(false)));

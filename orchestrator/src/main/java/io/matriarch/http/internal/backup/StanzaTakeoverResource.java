@@ -7,7 +7,7 @@ import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.explain.internal.discard.DestructionBody;
 import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.http.internal.operation.CommandResource;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
@@ -44,12 +44,12 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
     }
 
     private CompletionStage<HttpResponse> takeOver(Call call) {
-        CommandResource.bare(call, BACKUP);
+        CommandResource.withoutBody(call, BACKUP);
         return planning.contextOfPlan(call.cluster())
                 .thenCompose(context -> plan(context).thenCompose(found -> {
                     call.requireAgreed(completed(RestorePlanning.plan(context, command(found)), found));
                     return new CommandResource(planning.gateway())
-                            .carryOut(_ -> command(found), plan -> completed(plan, found))
+                            .execute(_ -> command(found), plan -> completed(plan, found))
                             .handle(call);
                 }));
     }
@@ -63,10 +63,10 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
     }
 
     private CompletionStage<HttpResponse> show(Call call) {
-        var cluster = call.allowing().cluster();
+        var cluster = call.checkParameters().cluster();
         return planning.contextOfPlan(cluster)
                 .thenCompose(context -> plan(context)
-                        .thenApply(found -> Answers.json(
+                        .thenApply(found -> Responses.json(
                                 200,
                                 new StanzaTakeoverPlanBody(
                                         cluster.value(),
@@ -86,7 +86,7 @@ public record StanzaTakeoverResource(RestorePlanning planning) {
                 .catalog(state.leader().orElseThrow().instance(), false, Optional.empty())
                 .thenApply(catalog -> {
                     var plan = StanzaTakeoverPlan.of(
-                            state.settings().around().backups().orElseThrow(),
+                            state.settings().sidecars().backups().orElseThrow(),
                             catalog,
                             planning.clock().instant());
                     if (!plan.problems().isEmpty()) {

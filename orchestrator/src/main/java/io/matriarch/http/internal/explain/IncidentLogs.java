@@ -1,7 +1,7 @@
 package io.matriarch.http.internal.explain;
 
 import io.matriarch.explain.IncidentLog;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletionStage;
@@ -12,10 +12,10 @@ public final class IncidentLogs {
 
     private static final int KEPT = 64;
 
-    private final Journal journal;
+    private final AsyncJournal journal;
     private final LinkedHashMap<ClusterName, IncidentLog> logs = new LinkedHashMap<>();
 
-    public IncidentLogs(Journal journal) {
+    public IncidentLogs(AsyncJournal journal) {
         this.journal = journal;
     }
 
@@ -29,7 +29,7 @@ public final class IncidentLogs {
         synchronized (log) {
             journal.entries(cluster, log.sequence() + 1).forEachRemaining(log::add);
             if (log.sequence() == 0) {
-                throw Journal.noSuchCluster(cluster);
+                throw AsyncJournal.noSuchCluster(cluster);
             }
             return question.apply(log);
         }

@@ -6,7 +6,7 @@ import io.matriarch.explain.Incident;
 import io.matriarch.explain.IncidentLog;
 import io.matriarch.explain.Overrides;
 import io.matriarch.explain.Sla;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
@@ -43,7 +43,7 @@ public final class IncidentResource {
             .suchAs("pg_rpo=64KB");
 
     private static final Fault NO_SUCH_INCIDENT = new Fault(404, "no-such-incident", "Incident not found");
-    private static final Duration USUAL_PERIOD = Duration.ofDays(30);
+    private static final Duration DEFAULT_PERIOD = Duration.ofDays(30);
 
     private final IncidentLogs logs;
     private final InstantSource clock;
@@ -76,7 +76,7 @@ public final class IncidentResource {
 
     private CompletionStage<HttpResponse> list(Call call) {
         var now = clock.instant();
-        var period = Period.of(call.allowing(), now);
+        var period = Period.of(call.checkParameters(), now);
         var limit = call.number(LIMIT);
         return answer(
                 call,
@@ -93,13 +93,13 @@ public final class IncidentResource {
 
     private CompletionStage<HttpResponse> sla(Call call) {
         var now = clock.instant();
-        var period = Period.of(call.allowing(), now);
+        var period = Period.of(call.checkParameters(), now);
         var until = period.until().orElse(now);
-        return answer(call, log -> log.sla(period.since().orElse(until.minus(USUAL_PERIOD)), until, now));
+        return answer(call, log -> log.sla(period.since().orElse(until.minus(DEFAULT_PERIOD)), until, now));
     }
 
     private CompletionStage<HttpResponse> explain(Call call) {
-        var cluster = call.allowing().cluster();
+        var cluster = call.checkParameters().cluster();
         var now = clock.instant();
         var event = call.number(EVENT);
         var at = Period.moment(call, AT, now);
@@ -133,6 +133,6 @@ public final class IncidentResource {
     }
 
     private CompletionStage<HttpResponse> answer(Call call, Function<IncidentLog, Object> question) {
-        return logs.ask(call.cluster(), question).thenApply(body -> Answers.json(200, body));
+        return logs.ask(call.cluster(), question).thenApply(body -> Responses.json(200, body));
     }
 }

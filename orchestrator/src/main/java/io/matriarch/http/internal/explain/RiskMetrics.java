@@ -47,7 +47,7 @@ public final class RiskMetrics {
     private final MultiGauge outages;
     private final MultiGauge losses;
     private final MultiGauge findings;
-    private final MultiGauge proofAges;
+    private final MultiGauge drillAges;
     private final MultiGauge restoreTimes;
     private final MultiGauge backupEnds;
     private final MultiGauge backupSizes;
@@ -64,7 +64,7 @@ public final class RiskMetrics {
                 .description("WAL that the standby to be promoted lacks")
                 .baseUnit("bytes")
                 .register(registry);
-        proofAges = MultiGauge.builder("matriarch.drill.age")
+        drillAges = MultiGauge.builder("matriarch.drill.age")
                 .description("Time since the last drill that passed")
                 .baseUnit("seconds")
                 .register(registry);
@@ -90,7 +90,7 @@ public final class RiskMetrics {
         show(possible, risks, risk -> risk.primary().map(_ -> risk.successor().isPresent() ? 1 : 0));
         show(outages, risks, Risk::outageSeconds);
         show(losses, risks, Risk::lossBytes);
-        show(proofAges, risks, risk -> risk.lastProof().map(Risk.Proof::ageSeconds));
+        show(drillAges, risks, risk -> risk.lastProof().map(Risk.Proof::ageSeconds));
         show(restoreTimes, risks, risk -> risk.lastProof().map(Risk.Proof::restoreSeconds));
         var rows = new ArrayList<MultiGauge.Row<?>>();
         for (var risk : risks) {

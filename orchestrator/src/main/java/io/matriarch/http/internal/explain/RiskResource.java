@@ -6,10 +6,10 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.explain.Preview;
 import io.matriarch.explain.Risk;
 import io.matriarch.explain.RiskAssessment;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameter;
 import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Reply;
@@ -42,19 +42,19 @@ public final class RiskResource {
                         .checkingScope()
                         .withContract(Contract.of("Get the risk of all clusters.")
                                 .returning(Reply.list(Risk.class, "One entry for each cluster, by name."))),
-                Route.get("/v1/clusters/{name}/risk", call -> answer(call.allowing(), RiskAssessment::of))
+                Route.get("/v1/clusters/{name}/risk", call -> answer(call.checkParameters(), RiskAssessment::of))
                         .withContract(Contract.of("Get what would happen if the primary's host were lost now.")
                                 .returning(Risk.class, "The forecast.")),
                 Route.get(
                                 "/v1/clusters/{name}/preview/switchover",
-                                call -> preview(call.allowing(), new ClusterCommand.Switchover(candidate(call))))
+                                call -> preview(call.checkParameters(), new ClusterCommand.Switchover(candidate(call))))
                         .withContract(Contract.of("Get what a switchover would do now. Nothing is recorded.")
                                 .taking(Parameters.CANDIDATE)
                                 .returning(Preview.class, "The decision, also if it is a refusal.")),
                 Route.get(
                                 "/v1/clusters/{name}/preview/failover",
                                 call -> preview(
-                                        call.allowing(),
+                                        call.checkParameters(),
                                         new ClusterCommand.Failover(candidate(call), call.flag(FORCE))))
                         .withContract(Contract.of("Get what a failover would do now. Nothing is recorded.")
                                 .taking(Parameters.CANDIDATE, FORCE)
@@ -63,7 +63,7 @@ public final class RiskResource {
 
     /** A cluster that does not respond is reported as unknown, so that the others are still shown. */
     private CompletionStage<HttpResponse> fleet(Call call) {
-        call.allowing();
+        call.checkParameters();
         return gateway.each().thenCompose(views -> {
             var risks = views.entrySet().stream()
                     .filter(entry -> call.caller().mayAccess(entry.getKey()))
@@ -75,7 +75,7 @@ public final class RiskResource {
                             .toCompletableFuture())
                     .toList();
             return CompletableFuture.allOf(risks.toArray(CompletableFuture[]::new))
-                    .thenApply(_ -> Answers.json(
+                    .thenApply(_ -> Responses.json(
                             200,
                             risks.stream().flatMap(risk -> risk.join().stream()).toList()));
         });
@@ -100,6 +100,6 @@ public final class RiskResource {
 
     private CompletionStage<HttpResponse> answer(Call call, Function<ClusterView, Object> question) {
         return call.view(gateway)
-                .thenApply(view -> Answers.json(200, question.apply(view)));
+                .thenApply(view -> Responses.json(200, question.apply(view)));
     }
 }

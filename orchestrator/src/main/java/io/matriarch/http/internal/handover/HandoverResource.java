@@ -21,12 +21,12 @@ import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.http.internal.inventory.DeclaredSecrets;
 import io.matriarch.http.internal.inventory.InventoryRequests;
 import io.matriarch.http.internal.operation.Placements;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Reply;
 import io.matriarch.http.internal.route.Route;
@@ -35,7 +35,7 @@ import io.matriarch.http.wire.ApplyRequest;
 import io.matriarch.http.wire.HandoverBody;
 import io.matriarch.http.wire.Problem.Violation;
 import io.matriarch.http.wire.ReleaseRequest;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.http.wire.SurveyBody;
 import io.matriarch.http.wire.SurveyRequest;
 import io.matriarch.inventory.ApplyPlan;
@@ -76,16 +76,16 @@ public final class HandoverResource {
 
     private static final Fault REFUSED = new Fault(409, "handover-refused", "The hosts are not ready for the handover");
     private static final long LARGEST_INVENTORY = 1L << 20;
-    private static final int MOST_HOSTS = 64;
+    private static final int MAX_HOSTS = 64;
 
     private final ClusterGateway gateway;
     private final DeclaredSecrets secrets;
     private final Placements placements;
     private final HandoverPlanner planner;
     private final InstantSource clock;
-    private final Journal journal;
+    private final AsyncJournal journal;
 
-    public HandoverResource(ApplyPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
+    public HandoverResource(ApplyPorts ports, AsyncJournal journal, DeclaredSecrets secrets, Placements placements) {
         this.gateway = ports.gateway();
         this.secrets = secrets;
         this.placements = placements;
@@ -120,14 +120,14 @@ public final class HandoverResource {
     }
 
     private CompletionStage<HttpResponse> describe(Call call) {
-        var request = Bodies.read(call.allowing(), SurveyRequest.class);
+        var request = Bodies.read(call.checkParameters(), SurveyRequest.class);
         return placements
                 .resolved(
                         "/hosts", request.hosts().stream().map(String::valueOf).toList())
                 .thenApply(hosts -> servers(request, hosts))
                 .thenCompose(servers -> examined(() -> planner.describe(servers)))
                 .thenApply(found ->
-                        Answers.json(200, new SurveyBody(found.cluster().value(), found.inventory(), found.notes())));
+                        Responses.json(200, new SurveyBody(found.cluster().value(), found.inventory(), found.notes())));
     }
 
     private static HandoverPlanner.Servers servers(SurveyRequest request, List<String> hosts) {
@@ -136,9 +136,9 @@ public final class HandoverResource {
                 .map(host -> Bodies.checked("/hosts", host, NodeAddress::new))
                 .toList();
         if (addresses.isEmpty()
-                || addresses.size() > MOST_HOSTS
+                || addresses.size() > MAX_HOSTS
                 || !addresses.stream().allMatch(NodeAddress::isOfOneMachine)) {
-            throw Bodies.invalid("/hosts", "expected 1 to %d unicast addresses".formatted(MOST_HOSTS));
+            throw Bodies.invalid("/hosts", "expected 1 to %d unicast addresses".formatted(MAX_HOSTS));
         }
         int port = request.port().orElse(ClusterSettings.defaults().port());
         if (port < 1 || port > 65_535) {
@@ -149,7 +149,7 @@ public final class HandoverResource {
     }
 
     private CompletionStage<HttpResponse> adopt(Call call) {
-        var request = Bodies.read(call.allowing(), ApplyRequest.class);
+        var request = Bodies.read(call.checkParameters(), ApplyRequest.class);
         var _ = call.attribution();
         var dryRun = request.dryRun().orElse(false) || call.isDryRun();
         return gateway.allWithRemoved()
@@ -159,7 +159,7 @@ public final class HandoverResource {
                         views)))
                 .thenCompose(declared ->
                         placements.ofClusters(call.caller(), List.of(declared), dryRun, (_, conflicts) -> {
-                            InventoryRequests.refuseAny(conflicts, Shown.of(request.file()));
+                            InventoryRequests.refuseAny(conflicts, SafeText.of(request.file()));
                             return examined(() -> planner.adoption(declared.spec(), declared.ownPasswords()))
                                     .thenCompose(plan -> adopt(declared, plan, dryRun, call));
                         }));
@@ -182,7 +182,7 @@ public final class HandoverResource {
                         .map(slot -> slot(slot + " of a member, which gets a new one"))
                         .toList());
         if (dryRun) {
-            return CompletableFuture.completedStage(Answers.json(200, body));
+            return CompletableFuture.completedStage(Responses.json(200, body));
         }
         return respond(
                 secrets.propose(
@@ -196,7 +196,7 @@ public final class HandoverResource {
     private DeclaredCluster unmanaged(Inventory declared, List<ClusterView> views) {
         var current = new TreeMap<ClusterName, ClusterState>();
         views.forEach(view -> current.put(view.state().name(), view.state()));
-        current.values().removeIf(state -> !Declarations.isThere(state));
+        current.values().removeIf(state -> !Declarations.exists(state));
         var names = declared.clusters().keySet().stream()
                 .filter(name -> !current.containsKey(name))
                 .toList();
@@ -233,11 +233,11 @@ public final class HandoverResource {
 
     private CompletionStage<HttpResponse> release(Call call) {
         var name = call.cluster();
-        var request = Bodies.read(call.allowing(), ReleaseRequest.class);
+        var request = Bodies.read(call.checkParameters(), ReleaseRequest.class);
         var command = new ClusterCommand.Release(request.toPatroni().orElse(false));
         var by = call.attribution();
         return gateway.view(name).thenCompose(view -> {
-            var state = view.orElseThrow(() -> Journal.noSuchCluster(name)).state();
+            var state = view.orElseThrow(() -> AsyncJournal.noSuchCluster(name)).state();
             var dryRun = request.dryRun().orElse(false) || call.isDryRun();
             if (SiteRecord.of(state.settings()).role() == SiteRole.FENCED && command.toPatroni()) {
                 throw Rejection.of(new Refusal.NotReady(
@@ -258,7 +258,7 @@ public final class HandoverResource {
                         Stream.concat(notes.stream(), ofSite.stream()).toList(),
                         droppedAtRelease(context, command.toPatroni()));
                 return dryRun
-                        ? CompletableFuture.completedStage(Answers.json(200, body))
+                        ? CompletableFuture.completedStage(Responses.json(200, body))
                         : respond(call.send(gateway, name, command), body, by);
             });
         });
@@ -267,7 +267,7 @@ public final class HandoverResource {
     private static List<Destruction> droppedAtRelease(DecisionContext context, boolean toPatroni) {
         var state = context.state();
         var copies = state.leader().filter(_ -> state.instances().size() > 1).stream()
-                .flatMap(leader -> context.seen().node(leader.instance()).postgres().stream())
+                .flatMap(leader -> context.observations().node(leader.instance()).postgres().stream())
                 .flatMap(server -> server.userSlots().ready().stream())
                 .map(name -> slot(name + " on the standbys, unless Patroni keeps it; the primary's stays"));
         var replaced = context.members(_ -> toPatroni).stream()
@@ -315,7 +315,7 @@ public final class HandoverResource {
         return decision.thenApply(answer -> switch (answer) {
             case CommandAnswer.Refused refused -> throw Rejection.of(refused.refusal());
             case CommandAnswer.Accepted accepted ->
-                Answers.json(
+                Responses.json(
                         202,
                         plan.with()
                                 .dryRun(false)

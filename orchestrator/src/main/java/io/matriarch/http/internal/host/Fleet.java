@@ -7,7 +7,7 @@ import io.matriarch.http.internal.operation.AffectedClusters;
 import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Permissions;
 import io.matriarch.http.internal.route.Rejection;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.http.wire.internal.HostsBody;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -37,7 +37,7 @@ record Fleet(Caller caller, List<ClusterState> clusters, List<FleetHost> hosts, 
                 .findFirst()
                 .orElseThrow(() -> new Rejection(
                         Fault.NO_SUCH_RESOURCE,
-                        "no instance runs on the host '%s'; see `matriarch host list`".formatted(Shown.of(name))));
+                        "no instance runs on the host '%s'; see `matriarch host list`".formatted(SafeText.of(name))));
     }
 
     /** Requires access to every cluster that depends on the host, for its etcd or as its upstream. */

@@ -4,19 +4,19 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.host.FleetHost;
-import io.matriarch.cluster.internal.host.Waves;
+import io.matriarch.cluster.internal.host.MaintenanceWaves;
 import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.explain.internal.plan.PlanBody;
 import io.matriarch.fleet.internal.host.HostAccess;
 import io.matriarch.fleet.internal.host.HostPrograms;
 import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.operation.Placements;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 
 /** Lists, drains, maintains and replaces hosts. A command only queues the work in the hosts' clusters. */
 public record HostResource(
-        ClusterGateway gateway, Optional<HostAccess> access, Placements placements, Journal journal, IdGenerator ids) {
+        ClusterGateway gateway, Optional<HostAccess> access, Placements placements, AsyncJournal journal, IdGenerator ids) {
 
     private static final int CHECKS_AT_ONCE = 64;
     private static final Fault REFUSED = new Fault(409, "not-ready", "Command refused");
@@ -99,9 +99,9 @@ public record HostResource(
                 .thenCompose(views -> journal.async(() -> {
                     var states = views.stream().map(ClusterView::state).toList();
                     var etcds = access.map(hosts -> hosts.etcds().of(states)).orElse(List.of());
-                    return Answers.json(
+                    return Responses.json(
                             200,
-                            work.apply(call.allowing(), new Fleet(call.caller(), states, FleetHost.of(states), etcds)));
+                            work.apply(call.checkParameters(), new Fleet(call.caller(), states, FleetHost.of(states), etcds)));
                 }));
     }
 
@@ -161,7 +161,7 @@ public record HostResource(
     /** Checks every host before it queues any. Consent covers only the hosts for which a risk is shown now. */
     private HostsBody queue(Call call, Fleet fleet, List<FleetHost> hosts, HostOrder order, boolean dryRun) {
         hosts.forEach(fleet::requireScope);
-        var waves = new Waves(fleet.hosts(), fleet.etcds());
+        var waves = new MaintenanceWaves(fleet.hosts(), fleet.etcds());
         var ofClusters = new TreeMap<InstanceId, String>();
         hosts.stream()
                 .gather(Gatherers.mapConcurrent(CHECKS_AT_ONCE, host -> Map.entry(host.id(), check(call, host, order))))
@@ -292,7 +292,7 @@ public record HostResource(
             operation = accepted.operation();
             accepted.plan().ifPresent(plans::add);
         }
-        access.ifPresent(coordinator -> coordinator.news().release());
+        access.ifPresent(coordinator -> coordinator.wakeUp().release());
         var ofBackups = plans.stream().flatMap(plan -> plan.destroys().stream()).map(Destruction::what);
         return fleet.body(
                 operation, changed, Stream.concat(warnings.stream(), ofBackups).toList(), PlanBody.all(plans.stream()));

@@ -3,7 +3,7 @@ package io.matriarch.http.internal.inventory;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.http.internal.route.Call;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.command.Refusal;
@@ -30,7 +30,7 @@ final class ApplyCommands {
     private final ClusterGateway gateway;
     private final Call call;
     private final EtcdPlan etcd;
-    private final Journal journal;
+    private final AsyncJournal journal;
     private final Map<ClusterName, CompletionStage<CommandAnswer>> answers = new TreeMap<>();
     private final Set<ClusterName> begun = new TreeSet<>();
 
@@ -43,7 +43,7 @@ final class ApplyCommands {
             ClusterGateway gateway,
             Call call,
             EtcdPlan etcd,
-            Journal journal) {
+            AsyncJournal journal) {
         this.clusters = clusters;
         this.owners = owners;
         this.drifts = drifts;
@@ -99,6 +99,6 @@ final class ApplyCommands {
     }
 
     private Optional<ClusterName> upstream(DeclaredCluster declared) {
-        return declared.spec().settings().inside().upstream().map(upstream -> owners.get(upstream.address()));
+        return declared.spec().settings().databaseSettings().upstream().map(upstream -> owners.get(upstream.address()));
     }
 }

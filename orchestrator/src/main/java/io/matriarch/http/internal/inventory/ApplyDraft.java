@@ -25,10 +25,10 @@ import java.util.stream.Collectors;
 /**
  * Everything that one {@code apply} will do.
  *
- * @param decided the plan from each cluster's decider
- * @param planned what {@code plan} destroys
+ * @param clusterPlans the plan from each cluster's decider
+ * @param destructions what {@code plan} destroys
  * @param passwords for existing clusters, the owners of the passwords that change
- * @param unheeded the roles whose declared password is ignored, because the cluster was created with another
+ * @param ignoredPasswords the roles whose declared password is ignored, because the cluster was created with another
  * @param drifts manual changes to roles and databases
  * @param owners which cluster each node belongs to
  * @param warnings that no etcd is declared, or a PostgreSQL is newer than tested
@@ -37,10 +37,10 @@ import java.util.stream.Collectors;
 record ApplyDraft(
         Inventory inventory,
         ApplyPlan plan,
-        SortedMap<ClusterName, Plan> decided,
-        SortedMap<ClusterName, List<Destruction>> planned,
+        SortedMap<ClusterName, Plan> clusterPlans,
+        SortedMap<ClusterName, List<Destruction>> destructions,
         SortedMap<ClusterName, List<String>> passwords,
-        SortedMap<ClusterName, List<String>> unheeded,
+        SortedMap<ClusterName, List<String>> ignoredPasswords,
         SortedMap<ClusterName, DriftReport> drifts,
         SortedMap<NodeAddress, ClusterName> owners,
         List<ApplyBody.Notice> warnings,
@@ -88,7 +88,7 @@ record ApplyDraft(
                 .filter(ApplyBody.Step::changes)
                 .collect(Collectors.groupingBy(
                         ApplyBody.Step::cluster, Collectors.mapping(ApplyBody.Step::sentence, Collectors.toList())));
-        return decided.values().stream()
+        return clusterPlans.values().stream()
                 .map(made -> made.with(
                         changes.getOrDefault(made.cluster().value(), List.of()), destroys(made.cluster()), List.of()))
                 .filter(made -> !made.steps().isEmpty() || !made.harms().isEmpty())
@@ -97,7 +97,7 @@ record ApplyDraft(
 
     /** Everything that this apply deletes, overwrites or discards in that cluster. */
     private List<Destruction> destroys(ClusterName cluster) {
-        var all = new ArrayList<>(planned.getOrDefault(cluster, List.of()));
+        var all = new ArrayList<>(destructions.getOrDefault(cluster, List.of()));
 
         var verdict = repositories.get(cluster);
         if (verdict != null && verdict.replacesArchiveCommand()) {
@@ -129,7 +129,7 @@ record ApplyDraft(
         });
         drifts.forEach((cluster, drift) ->
                 drift.differences().forEach(what -> add(steps, cluster, ApplyBody.REPAIR, "repair " + what)));
-        unheeded.forEach((cluster, roles) -> roles.forEach(role -> add(
+        ignoredPasswords.forEach((cluster, roles) -> roles.forEach(role -> add(
                 steps,
                 cluster,
                 DRIFT,

@@ -16,8 +16,8 @@ import io.matriarch.handover.HandoverFailure;
 import io.matriarch.handover.HandoverPlanner;
 import io.matriarch.http.internal.backup.RepositoryProbes;
 import io.matriarch.http.internal.operation.Placements;
-import io.matriarch.http.internal.route.Bounded;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.BoundedRequests;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.ApplyPlan;
@@ -61,14 +61,14 @@ final class ApplyPlanning {
 
     private final ClusterGateway gateway;
     private final DeclaredSecrets secrets;
-    private final Journal journal;
+    private final AsyncJournal journal;
     private final EtcdChoice etcd;
     private final Optional<EtcdChanges> etcdChanges;
     private final HandoverPlanner planner;
     private final InstantSource clock;
     private final Optional<RepositoryProbes> repositories;
 
-    ApplyPlanning(ApplyPorts ports, Journal journal, DeclaredSecrets secrets) {
+    ApplyPlanning(ApplyPorts ports, AsyncJournal journal, DeclaredSecrets secrets) {
         this.gateway = ports.gateway();
         this.secrets = secrets;
         this.journal = journal;
@@ -95,7 +95,7 @@ final class ApplyPlanning {
                 .thenCompose(drifts ->
                         journal.async(() -> draft(withDefaults(inventory, views), views, drifts, conflicts, moveEtcd)))
                 .thenCompose(draft -> repositories
-                        .map(probes -> new RepositoryTrial(probes, inventory, states(views)).run(draft, after, dryRun))
+                        .map(probes -> new RepositoryValidation(probes, inventory, states(views)).run(draft, after, dryRun))
                         .orElseGet(() -> CompletableFuture.completedStage(draft)));
     }
 
@@ -117,7 +117,7 @@ final class ApplyPlanning {
                         .filter(wanted -> after.isEmpty() || !wanted.isEmpty())
                         .ifPresent(wanted -> drops.put(state.name(), wanted)));
         var names = List.copyOf(drops.keySet());
-        return Bounded.map(
+        return BoundedRequests.map(
                         names, DRIFT_CHECKS_AT_ONCE, name -> gateway.drift(name, drops.getOrDefault(name, List.of())))
                 .thenApply(reports -> {
                     var drifts = new TreeMap<ClusterName, DriftReport>();
@@ -196,11 +196,11 @@ final class ApplyPlanning {
                                 inventory.file(), cluster, current.getOrDefault(name, ClusterState.unknown(name))));
                 var findings = etcdChanges.map(changes -> changes.check(inventory, current.values(), moveEtcd));
                 var etcdPlan = new EtcdPlan(etcdChanges, findings.orElse(List.of())).orRefuse(inventory.file());
-                var unheeded = new TreeMap<ClusterName, List<String>>();
+                var ignoredPasswords = new TreeMap<ClusterName, List<String>>();
                 var changed = new TreeMap<ClusterName, List<String>>();
                 var destroyed = destructions(planned.plan(), inventory, current, drifts);
                 current.forEach((name, state) -> inventory.cluster(name).ifPresent(cluster -> {
-                    unheeded.put(name, secrets.unheeded(cluster, state));
+                    ignoredPasswords.put(name, secrets.ignoredPasswords(cluster, state));
                     changed.put(name, secrets.changed(cluster, state));
                     secrets.replaced(cluster, state)
                             .forEach(owner -> destroyed.merge(
@@ -213,16 +213,16 @@ final class ApplyPlanning {
                 yield new ApplyDraft(
                         inventory,
                         withAwaitedSessions(AccessNotices.withSteps(planned.plan(), inventory, current), views),
-                        decided(inventory, planned.plan(), views, drifts),
+                        clusterPlans(inventory, planned.plan(), views, drifts),
                         destroyed,
                         changed,
-                        unheeded,
+                        ignoredPasswords,
                         drifts,
                         owners(inventory, current.values()),
                         Stream.of(
-                                        withoutEtcd(inventory).stream(),
+                                        missingEtcdNotice(inventory).stream(),
                                         untestedVersions(inventory, parameters),
-                                        ofNewClusters(planned.plan()))
+                                        newClusterNotices(planned.plan()))
                                 .flatMap(notices -> notices)
                                 .toList(),
                         etcdPlan,
@@ -242,7 +242,7 @@ final class ApplyPlanning {
             var name = view.state().name();
             inventory.cluster(name).stream()
                     .flatMap(cluster ->
-                            ChangedDefaults.refusals(cluster, view.state(), ClientCensus.of(cluster, view)).stream())
+                            ChangedDefaults.refusals(cluster, view.state(), ClientCounts.of(cluster, view)).stream())
                     .forEach(rule -> errors.add(new InventoryError(inventory.file(), name.value(), 0, "", rule)));
         }
         if (!errors.isEmpty()) {
@@ -268,7 +268,7 @@ final class ApplyPlanning {
     }
 
     /** No primary can start without etcd, so a missing group is reported before a cluster hangs in its creation. */
-    private Optional<ApplyBody.Notice> withoutEtcd(Inventory inventory) {
+    private Optional<ApplyBody.Notice> missingEtcdNotice(Inventory inventory) {
         return inventory.clusters().values().stream()
                 .map(declared -> declared.spec().settings())
                 .filter(settings -> etcd.isAssumed(settings.etcdEndpoints()))
@@ -293,7 +293,7 @@ final class ApplyPlanning {
         return owners;
     }
 
-    private static Stream<ApplyBody.Notice> ofNewClusters(ApplyPlan plan) {
+    private static Stream<ApplyBody.Notice> newClusterNotices(ApplyPlan plan) {
         return plan.steps().stream()
                 .filter(PlanStep.RegisterCluster.class::isInstance)
                 .map(PlanStep.RegisterCluster.class::cast)
@@ -324,7 +324,7 @@ final class ApplyPlanning {
      * Runs each cluster's decider on its declaration. A refusal by {@code pg_safeguard} stops the whole inventory, also
      * in a dry run.
      */
-    private SortedMap<ClusterName, Plan> decided(
+    private SortedMap<ClusterName, Plan> clusterPlans(
             Inventory inventory, ApplyPlan steps, List<ClusterView> views, SortedMap<ClusterName, DriftReport> drifts) {
         var now = clock.instant();
         var byName = new TreeMap<ClusterName, ClusterView>();
@@ -343,7 +343,7 @@ final class ApplyPlanning {
             plans.put(
                     name,
                     switch (ClusterDecider.decide(
-                            context.state(), command, context.seen(), context.now(), context.ids())) {
+                            context.state(), command, context.observations(), context.now(), context.ids())) {
                         case Decision.Accepted accepted ->
                             Planner.of(ClusterDecider.RULES, context, command, accepted.events(), restarted.getOrDefault(name, List.of()));
                         case Decision.Refused(Refusal.Guarded guarded) -> throw Rejection.of(guarded);

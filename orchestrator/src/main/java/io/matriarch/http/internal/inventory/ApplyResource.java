@@ -5,13 +5,13 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.http.internal.operation.Placements;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
-import io.matriarch.http.internal.route.Bounded;
+import io.matriarch.http.internal.route.BoundedRequests;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameter;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Reply;
@@ -60,16 +60,16 @@ public final class ApplyResource {
      * One request starts no further cluster after this time. Together with the last command's timeout, it stays within
      * the request timeout.
      */
-    private static final Duration PART = Duration.ofSeconds(30);
+    private static final Duration PART_DURATION = Duration.ofSeconds(30);
 
     private final ClusterGateway gateway;
     private final DeclaredSecrets secrets;
-    private final Journal journal;
+    private final AsyncJournal journal;
     private final Placements placements;
     private final ApplyPlanning planning;
     private final InstantSource clock;
 
-    public ApplyResource(ApplyPorts ports, Journal journal, DeclaredSecrets secrets, Placements placements) {
+    public ApplyResource(ApplyPorts ports, AsyncJournal journal, DeclaredSecrets secrets, Placements placements) {
         this.gateway = ports.gateway();
         this.secrets = secrets;
         this.journal = journal;
@@ -90,11 +90,11 @@ public final class ApplyResource {
     }
 
     private CompletionStage<HttpResponse> apply(Call call) {
-        var request = Bodies.read(call.allowing(), ApplyRequest.class);
+        var request = Bodies.read(call.checkParameters(), ApplyRequest.class);
         var dryRun = request.dryRun().orElse(false) || call.isDryRun();
         var moveEtcd = call.flag(MOVE_ETCD);
         var _ = call.attribution();
-        var until = request.after().map(_ -> clock.instant().plus(PART)).orElse(Instant.MAX);
+        var until = request.after().map(_ -> clock.instant().plus(PART_DURATION)).orElse(Instant.MAX);
         var after = request.after().orElse("");
         return gateway.allWithRemoved()
                 .thenCompose(views -> journal.async(() -> InventoryRequests.read(
@@ -107,39 +107,39 @@ public final class ApplyResource {
                                 .thenCompose(draft -> dryRun
                                         ? CompletableFuture.completedStage(
                                                 draft.body(true, new TreeMap<>(), Optional.empty()))
-                                        : carryOut(draft, call, after, until))))
-                .thenApply(body -> Answers.json(isUnderWay(body) ? 202 : 200, body));
+                                        : execute(draft, call, after, until))))
+                .thenApply(body -> Responses.json(isInProgress(body) ? 202 : 200, body));
     }
 
-    private static boolean isUnderWay(ApplyBody body) {
+    private static boolean isInProgress(ApplyBody body) {
         return !body.dryRun() && body.changes();
     }
 
-    private CompletionStage<ApplyBody> carryOut(ApplyDraft draft, Call call, String after, Instant until) {
+    private CompletionStage<ApplyBody> execute(ApplyDraft draft, Call call, String after, Instant until) {
         draft.plans().forEach(call::requireAgreed);
         var clusters = new TreeMap<>(draft.inventory().clusters());
         clusters.keySet().removeIf(name -> name.value().compareTo(after) <= 0);
         var commands = new ApplyCommands(
                 clusters, draft.owners(), draft.drifts(), secrets, gateway, call, draft.etcd(), journal);
-        return Bounded.map(
+        return BoundedRequests.map(
                         List.copyOf(clusters.values()),
                         COMMANDS_AT_ONCE,
                         () -> clock.instant().isBefore(until),
                         declared -> commands.send(declared)
-                                .thenApply(answer -> new Told(declared.spec().name(), answer)))
-                .thenApply(told -> draft.body(
+                                .thenApply(answer -> new ClusterAnswer(declared.spec().name(), answer)))
+                .thenApply(results -> draft.body(
                         false,
-                        answers(told, call.attribution()),
-                        told.size() < clusters.size()
-                                ? Optional.of(told.getLast().cluster().value())
+                        answers(results, call.attribution()),
+                        results.size() < clusters.size()
+                                ? Optional.of(results.getLast().cluster().value())
                                 : Optional.empty()));
     }
 
     /** Fails with a problem that names the refusing clusters, unless all have accepted. */
-    private static SortedMap<ClusterName, AnswerBody> answers(List<Told> told, Attribution by) {
+    private static SortedMap<ClusterName, AnswerBody> answers(List<ClusterAnswer> results, Attribution by) {
         var answers = new TreeMap<ClusterName, AnswerBody>();
         var refusals = new ArrayList<Violation>();
-        for (var one : told) {
+        for (var one : results) {
             switch (one.answer()) {
                 case CommandAnswer.Accepted accepted -> answers.put(one.cluster(), AnswerBody.of(accepted, by));
                 case CommandAnswer.Refused refused ->
@@ -159,5 +159,5 @@ public final class ApplyResource {
         return answers;
     }
 
-    private record Told(ClusterName cluster, CommandAnswer answer) {}
+    private record ClusterAnswer(ClusterName cluster, CommandAnswer answer) {}
 }

@@ -1,7 +1,7 @@
 package io.matriarch.http.internal.inventory;
 
 import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.inventory.DeclaredCluster;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.secret.SecretNames;
@@ -53,7 +53,7 @@ public final class DeclaredSecrets {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredSecrets.class);
 
     /** The passwords with which agents, members and exporters log in. */
-    private static final List<String> OF_SERVERS =
+    private static final List<String> SERVER_PASSWORDS =
             List.of("postgres", "replicator", SecretNames.of(MetricsSpec.ROLE.name()));
 
     /**
@@ -69,10 +69,10 @@ public final class DeclaredSecrets {
 
     private final SecretStore secrets;
     private final SecretRevisions revisions;
-    private final Journal journal;
+    private final AsyncJournal journal;
     private final RandomGenerator random;
 
-    public DeclaredSecrets(SecretStore secrets, Journal journal, RandomGenerator random) {
+    public DeclaredSecrets(SecretStore secrets, AsyncJournal journal, RandomGenerator random) {
         this.secrets = secrets;
         this.revisions = new SecretRevisions(secrets);
         this.journal = journal;
@@ -132,9 +132,9 @@ public final class DeclaredSecrets {
      * The system roles whose declared password is ignored, because the cluster keeps the one that it was created with.
      * Blocks.
      */
-    List<String> unheeded(DeclaredCluster declared, ClusterState state) {
+    List<String> ignoredPasswords(DeclaredCluster declared, ClusterState state) {
         if (declared.systemPasswords().isEmpty()
-                || declared.spec().settings().inside().upstream().isPresent()) {
+                || declared.spec().settings().databaseSettings().upstream().isPresent()) {
             return List.of();
         }
         var inForce = revisions.view(state.name(), state.settings());
@@ -172,11 +172,11 @@ public final class DeclaredSecrets {
     private Proposal stage(Sources sources) {
         var spec = sources.declared().spec();
         var cluster = spec.name();
-        var before = caughtUp(cluster);
+        var before = synchronizeStore(cluster);
         var declared = byName(sources.declared());
         var changes = systemChanges(sources, before);
         changes.keySet().removeAll(declared.keySet());
-        var settings = counted(
+        var settings = withRevisionNumbers(
                 spec.settings(),
                 before.settings(),
                 declared.keySet(),
@@ -200,9 +200,9 @@ public final class DeclaredSecrets {
     /**
      * Brings the secret store up to date with the journal. A cluster that was removed with its data counts as unknown.
      */
-    private ClusterState caughtUp(ClusterName cluster) {
+    private ClusterState synchronizeStore(ClusterName cluster) {
         var last = journal.last(cluster);
-        if (last.state().leftNothing()) {
+        if (last.state().wasRemovedWithData()) {
             secrets.forget(cluster, last.sequence());
             return ClusterState.unknown(cluster);
         }
@@ -215,7 +215,7 @@ public final class DeclaredSecrets {
         var cluster = before.name();
         var own = sources.declared().systemPasswords();
         var hasExternalUpstream = sources.upstream().isEmpty()
-                && sources.declared().spec().settings().inside().upstream().isPresent();
+                && sources.declared().spec().settings().databaseSettings().upstream().isPresent();
         var wanted = new TreeMap<>(own);
         if (before.lifecycle() != Lifecycle.UNKNOWN && !hasExternalUpstream) {
             wanted.keySet().removeIf(name -> secrets.get(cluster, name).isPresent());
@@ -235,8 +235,8 @@ public final class DeclaredSecrets {
         sources.upstream()
                 .filter(_ -> secrets.get(cluster, SecretNames.FROM_HOSTS).isEmpty())
                 .ifPresent(upstream -> {
-                    var theirs = revisions.view(upstream, caughtUp(upstream).settings());
-                    OF_SERVERS.forEach(name -> changes.put(
+                    var theirs = revisions.view(upstream, synchronizeStore(upstream).settings());
+                    SERVER_PASSWORDS.forEach(name -> changes.put(
                             name, new Change(secrets.get(cluster, name), theirs.get(name), Optional.of(upstream))));
                 });
         changes.values()
@@ -245,7 +245,7 @@ public final class DeclaredSecrets {
     }
 
     /** The settings count the changes of each password, with 0 for one that is not declared. */
-    private static ClusterSettings counted(
+    private static ClusterSettings withRevisionNumbers(
             ClusterSettings next, ClusterSettings before, Set<String> declared, Set<String> changed) {
         ToIntBiFunction<String, Integer> count =
                 (name, last) -> declared.contains(name) ? Math.max(1, changed.contains(name) ? last + 1 : last) : 0;
@@ -254,7 +254,7 @@ public final class DeclaredSecrets {
                         SecretNames.of(role.name()),
                         before.role(role.name()).map(RoleSpec::passwordRevision).orElse(0))))
                 .toList();
-        var repository = before.around().backups();
+        var repository = before.sidecars().backups();
         var access = count.applyAsInt(
                 SecretNames.BACKUP_ACCESS,
                 repository.flatMap(BackupSpec::s3).map(S3Spec::secretRevision).orElse(0));
@@ -262,12 +262,12 @@ public final class DeclaredSecrets {
                 SecretNames.BACKUP_CIPHER,
                 repository.flatMap(BackupSpec::cipherRevision).orElse(0));
         var last = repository.orElse(BackupSpec.LOCAL).options().secretRevisions();
-        var backups = next.around().backups().map(some -> {
+        var backups = next.sidecars().backups().map(some -> {
             var others = new TreeMap<>(some.options().secretRevisions());
             others.replaceAll((name, _) -> count.applyAsInt(SecretNames.backup(name), last.getOrDefault(name, 0)));
             return some.withRevisions(access, cipher).with(some.options().withSecretRevisions(others));
         });
-        return next.withRoles(roles).withPeriphery(next.around().withBackups(backups));
+        return next.withRoles(roles).withPeriphery(next.sidecars().withBackups(backups));
     }
 
     private static SortedMap<String, Secret> byName(DeclaredCluster declared) {

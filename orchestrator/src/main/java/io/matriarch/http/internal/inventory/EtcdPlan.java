@@ -8,7 +8,7 @@ import io.matriarch.dcs.internal.EtcdChanges.Cancel;
 import io.matriarch.dcs.internal.EtcdChanges.Move;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.wire.ApplyBody;
 import io.matriarch.inventory.InventoryError;
@@ -59,7 +59,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
     }
 
     /** Sends the cluster's {@code apply}. For a move the answer waits until the old etcd is no longer needed. */
-    CompletionStage<CommandAnswer> apply(ClusterSpec spec, ClusterGateway gateway, Call call, Journal blocking) {
+    CompletionStage<CommandAnswer> apply(ClusterSpec spec, ClusterGateway gateway, Call call, AsyncJournal blocking) {
         if (etcd.isEmpty() || ClusterLogin.of(spec.name(), spec.settings()).isEmpty()) {
             return send(spec, gateway, call, blocking);
         }
@@ -70,7 +70,7 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                 .thenCompose(_ -> send(spec, gateway, call, blocking));
     }
 
-    private CompletionStage<CommandAnswer> send(ClusterSpec spec, ClusterGateway gateway, Call call, Journal blocking) {
+    private CompletionStage<CommandAnswer> send(ClusterSpec spec, ClusterGateway gateway, Call call, AsyncJournal blocking) {
         var cluster = spec.name();
         var move = moves().filter(one -> one.cluster().equals(cluster)).findFirst();
         var cancel =

@@ -5,7 +5,7 @@ import io.matriarch.http.internal.route.Fault;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.wire.ApplyRequest;
 import io.matriarch.http.wire.Problem.Violation;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.inventory.Inventory;
 import io.matriarch.inventory.InventoryError;
 import io.matriarch.inventory.InventoryNotice;
@@ -25,7 +25,7 @@ public final class InventoryRequests {
     /** One at a time, because the limits bound the memory and the time of one reading. */
     public static synchronized Inventory read(ApplyRequest request, HostLookup lookup) {
         return switch (InventoryParser.parse(
-                Shown.of(request.file()),
+                SafeText.of(request.file()),
                 request.text(),
                 request.files().orElseGet(TreeMap::new),
                 SecretSource.of(request.secrets().orElseGet(TreeMap::new)),

@@ -23,8 +23,8 @@ final class PasswordRefusals {
 
     /** @param state {@link ClusterState#unknown} for a new cluster */
     static List<InventoryError> of(String file, DeclaredCluster cluster, ClusterState state) {
-        var inside = cluster.spec().settings().inside();
-        var isNew = !Declarations.isThere(state);
+        var inside = cluster.spec().settings().databaseSettings();
+        var isNew = !Declarations.exists(state);
         var errors = new ArrayList<InventoryError>();
         // A copy has the roles of its source, and a restore must not be held up.
         if (inside.upstream().isPresent() || (isNew && inside.origin().isPresent())) {

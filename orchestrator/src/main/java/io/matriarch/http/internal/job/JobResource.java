@@ -5,10 +5,10 @@ import io.matriarch.cluster.Decision;
 import io.matriarch.cluster.internal.DecisionContext;
 import io.matriarch.cluster.internal.job.DrillHistory;
 import io.matriarch.cluster.internal.job.JobDecider;
-import io.matriarch.explain.Moments;
+import io.matriarch.explain.TimeArguments;
 import io.matriarch.http.internal.backup.RestorePlanning;
 import io.matriarch.http.internal.operation.CommandResource;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
@@ -17,7 +17,7 @@ import io.matriarch.http.internal.route.Parameter;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Reply;
 import io.matriarch.http.internal.route.Route;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.http.wire.internal.BranchBody;
 import io.matriarch.http.wire.internal.JobRequests;
 import io.matriarch.http.wire.internal.RequestLimits;
@@ -27,7 +27,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +59,8 @@ public record JobResource(RestorePlanning planning) {
                                 .returning(Reply.list(BranchBody.class, "The branches."))),
                 Route.get(
                                 "/v1/clusters/{name}/branches",
-                                call -> planning.context(call.allowing().cluster())
-                                        .thenApply(context -> Answers.json(200, BranchBody.all(context))))
+                                call -> planning.context(call.checkParameters().cluster())
+                                        .thenApply(context -> Responses.json(200, BranchBody.all(context))))
                         .withContract(Contract.of("List the branches of a cluster.")
                                 .returning(Reply.list(BranchBody.class, "The branches."))),
                 Route.post("/v1/clusters/{name}/branches", this::branch)
@@ -72,7 +72,7 @@ public record JobResource(RestorePlanning planning) {
     }
 
     private CompletionStage<HttpResponse> check(Call call) {
-        var body = Bodies.read(call.allowing(), JobRequests.Check.class);
+        var body = Bodies.read(call.checkParameters(), JobRequests.Check.class);
         return send(
                 call,
                 new ClusterCommand.StartJob(
@@ -82,7 +82,7 @@ public record JobResource(RestorePlanning planning) {
     }
 
     private CompletionStage<HttpResponse> drill(Call call) {
-        var body = Bodies.read(call.allowing(), JobRequests.Drill.class);
+        var body = Bodies.read(call.checkParameters(), JobRequests.Drill.class);
         var host = body.instance().map(JobResource::instance);
         require(
                 body.backup().map(List.of("newest", "oldest")::contains).orElse(true),
@@ -95,7 +95,7 @@ public record JobResource(RestorePlanning planning) {
                     body.backup().map("oldest"::equals).orElse(next.oldest()),
                     body.repository().orElse(next.repository()),
                     next.assertions());
-            return toPresent(
+            return startCopyOfPresent(
                     call,
                     context,
                     new ClusterCommand.StartJob(drill, host, body.dryRun().orElse(false)),
@@ -104,7 +104,7 @@ public record JobResource(RestorePlanning planning) {
     }
 
     private CompletionStage<HttpResponse> branch(Call call) {
-        var body = Bodies.read(call.allowing(), JobRequests.Branch.class);
+        var body = Bodies.read(call.checkParameters(), JobRequests.Branch.class);
         var ttl = body.ttlSeconds().map(Duration::ofSeconds).orElse(DEFAULT_TTL);
         require(
                 ttl.isPositive() && ttl.compareTo(LONGEST_TTL) <= 0,
@@ -118,7 +118,7 @@ public record JobResource(RestorePlanning planning) {
                 "expected a port from 1024 to 65535");
         var asked = body.at()
                 .map(this::target)
-                .map(target -> Restoration.to(target)
+                .map(target -> RestoreSpec.to(target)
                         .acceptingInvalid(body.acceptInvalidDatabases().orElse(false)));
         var host = body.instance().map(JobResource::instance);
         boolean dryRun = body.dryRun().orElse(false);
@@ -129,14 +129,14 @@ public record JobResource(RestorePlanning planning) {
                     .filter(id -> host.map(id::equals).orElse(true))
                     .toList();
             if (asked.isEmpty()) {
-                return toPresent(call, context, command, hosts);
+                return startCopyOfPresent(call, context, command, hosts);
             }
-            if (hosts.isEmpty() || state.settings().around().backups().isEmpty()) {
+            if (hosts.isEmpty() || state.settings().sidecars().backups().isEmpty()) {
                 return send(call, command);
             }
             var query = new RestoreQuery(asked.get(), Optional.of(command.work()), false);
             return planning.planner(state, hosts, true, Optional.of(query))
-                    .thenCompose(planner -> planning.feasible(state.name(), planner, query))
+                    .thenCompose(planner -> planning.feasiblePlan(state.name(), planner, query))
                     .thenCompose(plan -> send(
                             call,
                             new ClusterCommand.StartJob(
@@ -150,14 +150,14 @@ public record JobResource(RestorePlanning planning) {
      * Starts a copy of the current data on a host that can restore it. A drill starts even if no host can, so that its
      * failure is recorded.
      */
-    private CompletionStage<HttpResponse> toPresent(
+    private CompletionStage<HttpResponse> startCopyOfPresent(
             Call call, DecisionContext context, ClusterCommand.StartJob command, List<InstanceId> preferred) {
         if (RestorePlanning.decide(context, command) instanceof Decision.Refused) {
             return send(call, command);
         }
         var leader = context.state().leader().orElseThrow();
         var present =
-                new Restoration(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.of(leader.timeline()), false);
+                new RestoreSpec(new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.of(leader.timeline()), false);
         var check = new RestoreQuery(present, Optional.of(command.work()), true);
         var hosts = Stream.concat(
                         new JobDecider(context, command).targets().stream(),
@@ -166,7 +166,7 @@ public record JobResource(RestorePlanning planning) {
                 .toList();
         var chosen = planning.gateway()
                 .catalog(leader.instance(), true, Optional.empty())
-                .thenCompose(_ -> planning.firstAble(hosts, check))
+                .thenCompose(_ -> planning.firstCapableHost(hosts, check))
                 .thenApply(id -> new ClusterCommand.StartJob(command.work(), Optional.of(id), command.dryRun()));
         var failsOnRecord = command.work() instanceof SideJob.Drill && !command.dryRun() && !call.isDryRun();
         return (failsOnRecord ? chosen.exceptionally(_ -> command) : chosen).thenCompose(start -> send(call, start));
@@ -175,17 +175,17 @@ public record JobResource(RestorePlanning planning) {
     private RecoveryTarget target(String text) {
         return Optional.of(text)
                 .filter(age -> age.matches("\\d+[a-z]+"))
-                .flatMap(age -> Moments.parse(age, planning.clock().instant()))
+                .flatMap(age -> TimeArguments.parse(age, planning.clock().instant()))
                 .<RecoveryTarget>map(RecoveryTarget.Moment::new)
                 .orElseGet(() ->
                         Bodies.checked("/at", Optional.of(text), time -> RecoveryTarget.parse("time", time)));
     }
 
     private CompletionStage<HttpResponse> allBranches(Call call) {
-        var caller = call.allowing().caller();
+        var caller = call.checkParameters().caller();
         return planning.gateway()
                 .all()
-                .thenApply(views -> Answers.json(
+                .thenApply(views -> Responses.json(
                         200,
                         views.stream()
                                 .filter(view -> caller.mayAccess(view.state().name()))
@@ -197,18 +197,18 @@ public record JobResource(RestorePlanning planning) {
 
     private CompletionStage<HttpResponse> drop(Call call) {
         var id = call.captures().getOrDefault("id", "");
-        var abort = CommandResource.bare(call, new ClusterCommand.Abort(Optional.of(id), false));
+        var abort = CommandResource.withoutBody(call, new ClusterCommand.Abort(Optional.of(id), false));
         return planning.context(call.cluster()).thenCompose(context -> {
             if (BranchBody.all(context).stream().noneMatch(branch -> branch.id().equals(id))) {
                 throw new Rejection(
-                        Fault.NO_SUCH_RESOURCE, "%s has no branch '%s'".formatted(call.cluster(), Shown.of(id)));
+                        Fault.NO_SUCH_RESOURCE, "%s has no branch '%s'".formatted(call.cluster(), SafeText.of(id)));
             }
             return send(call, abort);
         });
     }
 
     private CompletionStage<HttpResponse> send(Call call, ClusterCommand command) {
-        return new CommandResource(planning.gateway()).carryOut(_ -> command).handle(call);
+        return new CommandResource(planning.gateway()).execute(_ -> command).handle(call);
     }
 
     private static InstanceId instance(String name) {

@@ -6,10 +6,10 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.explain.EventTypes;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameter;
 import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Period;
@@ -35,11 +35,11 @@ public final class EventResource {
     private static final Parameter LAST_EVENT_ID = Parameter.header(
             "Last-Event-ID", long.class, "Resume after this sequence number; takes precedence over `from`.");
 
-    private final Journal journal;
+    private final AsyncJournal journal;
     private final EventStream stream;
     private final InstantSource clock;
 
-    public EventResource(Journal journal, EventStream stream, InstantSource clock) {
+    public EventResource(AsyncJournal journal, EventStream stream, InstantSource clock) {
         this.clock = clock;
         this.journal = journal;
         this.stream = stream;
@@ -69,12 +69,12 @@ public final class EventResource {
                 .isPresent()) {
             return follow(call);
         }
-        var cluster = call.allowing().cluster();
+        var cluster = call.checkParameters().cluster();
         var from = from(call);
         var limit = (int) call.number(LIMIT);
         var wanted = filter(call);
         return journal.requireKnown(cluster)
-                .thenCompose(known -> journal.async(() -> Answers.json(200, body(cluster, from, limit, wanted))));
+                .thenCompose(known -> journal.async(() -> Responses.json(200, body(cluster, from, limit, wanted))));
     }
 
     private Predicate<ClusterEvent> filter(Call call) {
@@ -106,12 +106,12 @@ public final class EventResource {
     }
 
     private CompletionStage<HttpResponse> follow(Call call) {
-        var cluster = call.allowingOnly(Parameters.FROM).cluster();
+        var cluster = call.checkOnlyParameters(Parameters.FROM).cluster();
         var from = call.header(LAST_EVENT_ID.name())
                 .map(last -> Call.number(LAST_EVENT_ID.name(), last, 0, Long.MAX_VALUE - 1) + 1)
                 .orElseGet(() -> from(call));
         return journal.requireKnown(cluster)
-                .thenApply(known -> Answers.with(
+                .thenApply(known -> Responses.with(
                         HttpResponse.create()
                                 .withEntity(HttpEntities.createChunked(
                                         ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), stream.from(cluster, from))),

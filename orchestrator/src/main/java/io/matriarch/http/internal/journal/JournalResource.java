@@ -67,11 +67,11 @@ public final class JournalResource {
 
     private CompletionStage<HttpResponse> backup(Call call) {
         return CompletableFuture.completedStage(
-                backups.of(journal, call.allowing().caller()));
+                backups.of(journal, call.checkParameters().caller()));
     }
 
     private CompletionStage<HttpResponse> export(Call call) {
-        var record = !call.allowing().flag(READ_ONLY);
+        var record = !call.checkParameters().flag(READ_ONLY);
         return CompletableFuture.supplyAsync(() -> oneAtATime(record), blocking)
                 .thenApply(export -> exports.of(export::writeTo, call.caller()));
     }

@@ -44,7 +44,7 @@ public record AffectedClusters(ClusterGateway gateway) {
         var addresses = Stream.concat(
                         cluster.instances().values().stream()
                                 .map(instance -> instance.spec().address()),
-                        cluster.settings().around().virtualAddress().map(vip -> vip.address()).stream())
+                        cluster.settings().sidecars().virtualAddress().map(vip -> vip.address()).stream())
                 .toList();
         return standby.upstream()
                 .filter(upstream -> addresses.contains(upstream.address()) || isOtherSite(cluster, standby))

@@ -3,11 +3,11 @@ package io.matriarch.http.internal.operation;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameter;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Reply;
@@ -59,9 +59,9 @@ public final class ClusterResource {
     }
 
     private CompletionStage<HttpResponse> list(Call call) {
-        call.allowing();
+        call.checkParameters();
         return gateway.all()
-                .thenApply(views -> Answers.json(
+                .thenApply(views -> Responses.json(
                         200,
                         views.stream()
                                 .filter(view ->
@@ -71,34 +71,34 @@ public final class ClusterResource {
     }
 
     private CompletionStage<HttpResponse> show(Call call) {
-        return call.allowing().view(gateway)
+        return call.checkParameters().view(gateway)
                 .thenApply(view -> answer(call, view));
     }
 
     private CompletionStage<HttpResponse> services(Call call) {
-        return call.allowing().view(gateway)
-                .thenApply(view -> Answers.json(200, ServiceBody.all(view)));
+        return call.checkParameters().view(gateway)
+                .thenApply(view -> Responses.json(200, ServiceBody.all(view)));
     }
 
     private CompletionStage<HttpResponse> backups(Call call) {
-        return call.allowing().view(gateway)
-                .thenApply(view -> Answers.json(200, BackupBody.all(view)));
+        return call.checkParameters().view(gateway)
+                .thenApply(view -> Responses.json(200, BackupBody.all(view)));
     }
 
     private static HttpResponse answer(Call call, ClusterView view) {
         var etag = etag(view);
         var known = call.header(IF_NONE_MATCH.name())
-                .filter(header -> names(header, etag))
+                .filter(header -> matchesEtag(header, etag))
                 .isPresent();
-        var response = known ? HttpResponse.create().withStatus(304) : Answers.json(200, ClusterBody.of(view));
-        return Answers.with(response, ETAG.name(), etag);
+        var response = known ? HttpResponse.create().withStatus(304) : Responses.json(200, ClusterBody.of(view));
+        return Responses.with(response, ETAG.name(), etag);
     }
 
     private static String etag(ClusterView view) {
         return "\"%d\"".formatted(view.sequence());
     }
 
-    private static boolean names(String header, String etag) {
+    private static boolean matchesEtag(String header, String etag) {
         return Stream.of(header.split(","))
                 .map(String::strip)
                 .map(tag -> tag.startsWith("W/") ? tag.substring(2) : tag)
@@ -108,9 +108,9 @@ public final class ClusterResource {
     /** Fails with a {@link Rejection} when {@code If-Match} is there and names another sequence number. */
     static CompletionStage<Void> requireMatch(ClusterGateway gateway, ClusterName cluster, String header) {
         return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
+                .thenApply(view -> view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster)))
                 .thenAccept(view -> {
-                    if (!names(header, etag(view))) {
+                    if (!matchesEtag(header, etag(view))) {
                         throw new Rejection(
                                 Fault.PRECONDITION_FAILED,
                                 "cluster %s is at sequence number %d".formatted(cluster, view.sequence()));

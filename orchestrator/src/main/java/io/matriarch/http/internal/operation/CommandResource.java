@@ -6,7 +6,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.explain.internal.discard.DestructionBody;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
@@ -19,7 +19,7 @@ import io.matriarch.http.wire.BackupRequest;
 import io.matriarch.http.wire.FailoverRequest;
 import io.matriarch.http.wire.NoBody;
 import io.matriarch.http.wire.PauseRequest;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.http.wire.SwitchoverRequest;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Attribution;
@@ -49,20 +49,20 @@ public final class CommandResource {
 
     public List<Route> routes(Placements placements) {
         return List.of(
-                ofOperators("/v1/clusters/{name}/switchover", carryOut(CommandResource::switchover))
+                operatorRoute("/v1/clusters/{name}/switchover", execute(CommandResource::switchover))
                         .withContract(
                                 Contract.command("Switch the primary role to a replica. Requires a healthy primary.")
                                         .taking(Parameters.NO_TERMINATE)
                                         .reading(SwitchoverRequest.class, "{\"candidate\":\"pg-test-2\"}")),
-                ofOperators("/v1/clusters/{name}/failover", carryOut(CommandResource::failover))
+                operatorRoute("/v1/clusters/{name}/failover", execute(CommandResource::failover))
                         .withContract(Contract.command("Promote a replica when the primary is unavailable.")
                                 .reading(FailoverRequest.class, "{\"candidate\":\"pg-test-2\",\"force\":false}")),
-                ofOperators("/v1/clusters/{name}/pause", carryOut(CommandResource::pause))
+                operatorRoute("/v1/clusters/{name}/pause", execute(CommandResource::pause))
                         .withContract(
                                 Contract.command("Suspend automatic failover.").reading(PauseRequest.class, "{}")),
-                ofOperators("/v1/clusters/{name}/resume", carryOut(call -> bare(call, new ClusterCommand.Resume())))
+                operatorRoute("/v1/clusters/{name}/resume", execute(call -> withoutBody(call, new ClusterCommand.Resume())))
                         .withContract(Contract.command("Resume automatic failover.")),
-                ofOperators("/v1/clusters/{name}/backups", carryOut(CommandResource::backup))
+                operatorRoute("/v1/clusters/{name}/backups", execute(CommandResource::backup))
                         .withContract(Contract.command("Take a backup of the primary.")
                                 .reading(BackupRequest.class, "{\"type\":\"full\"}")),
                 Route.post("/v1/clusters/{name}/instances", call -> place(call, placements))
@@ -70,36 +70,36 @@ public final class CommandResource {
                                 .reading(
                                         AddInstanceRequest.class,
                                         "{\"seq\":3,\"address\":\"10.0.0.3\",\"role\":\"replica\"}")),
-                ofOperators(
+                operatorRoute(
                                 "/v1/clusters/{name}/instances/{id}/restart",
-                                carryOut(call -> bare(call, new ClusterCommand.Restart(call.instance()))))
+                                execute(call -> withoutBody(call, new ClusterCommand.Restart(call.instance()))))
                         .withContract(Contract.command("Restart PostgreSQL on an instance, keeping its role.")
                                 .taking(Parameters.NO_TERMINATE)),
-                ofOperators(
+                operatorRoute(
                                 "/v1/clusters/{name}/instances/{id}/reinit",
-                                carryOut(call -> bare(call, new ClusterCommand.Reinit(call.instance()))))
+                                execute(call -> withoutBody(call, new ClusterCommand.Reinit(call.instance()))))
                         .withContract(Contract.command("Reinitialize a replica from a new base backup of the primary.")
                                 .taking(Parameters.FORCE)),
                 Route.delete(
                                 "/v1/clusters/{name}",
-                                new AffectedClusters(gateway).withStandbys(carryOut(CommandResource::removeCluster)))
+                                new AffectedClusters(gateway).withStandbys(execute(CommandResource::removeCluster)))
                         .withContract(Contract.command("Remove a cluster: stop PostgreSQL and the agents.")
                                 .taking(Parameters.DELETE_DATA)),
-                Route.delete("/v1/clusters/{name}/instances/{id}", carryOut(CommandResource::removeInstance))
+                Route.delete("/v1/clusters/{name}/instances/{id}", execute(CommandResource::removeInstance))
                         .withContract(Contract.command("Remove an instance.")
                                 .taking(Parameters.DELETE_DATA, Parameters.FORCE)));
     }
 
-    private static Route ofOperators(String template, Route.Handler handler) {
+    private static Route operatorRoute(String template, Route.Handler handler) {
         return Route.post(template, handler).requiring(ApiRole.OPERATOR);
     }
 
-    public Route.Handler carryOut(Function<Call, ClusterCommand> reading) {
-        return carryOut(reading, UnaryOperator.identity());
+    public Route.Handler execute(Function<Call, ClusterCommand> reading) {
+        return execute(reading, UnaryOperator.identity());
     }
 
     /** @param completed adds to the plan what the cluster's actor cannot know */
-    public Route.Handler carryOut(Function<Call, ClusterCommand> reading, UnaryOperator<Plan> completed) {
+    public Route.Handler execute(Function<Call, ClusterCommand> reading, UnaryOperator<Plan> completed) {
         return call -> {
             var cluster = call.cluster();
             var command = reading.apply(call);
@@ -137,24 +137,24 @@ public final class CommandResource {
                 var body = AnswerBody.of(accepted, by)
                         .withPlans(PlanBody.all(accepted.plan().stream()))
                         .withDestroys(accepted.destroys().map(all -> DestructionBody.of(cluster, all)));
-                yield Answers.json(accepted.operation().isPresent() ? 202 : 200, body);
+                yield Responses.json(accepted.operation().isPresent() ? 202 : 200, body);
             }
             case CommandAnswer.Refused refused -> throw Rejection.of(refused.refusal());
         };
     }
 
-    public static ClusterCommand bare(Call call, ClusterCommand command) {
-        Bodies.read(call.allowing(), NoBody.class);
+    public static ClusterCommand withoutBody(Call call, ClusterCommand command) {
+        Bodies.read(call.checkParameters(), NoBody.class);
         return command;
     }
 
     private static ClusterCommand pause(Call call) {
         return new ClusterCommand.Pause(
-                Bodies.read(call.allowing(), PauseRequest.class).handsOff().filter(on -> on));
+                Bodies.read(call.checkParameters(), PauseRequest.class).handsOff().filter(on -> on));
     }
 
     private static ClusterCommand switchover(Call call) {
-        var body = Bodies.read(call.allowing(), SwitchoverRequest.class);
+        var body = Bodies.read(call.checkParameters(), SwitchoverRequest.class);
         var candidate = candidate(body.candidate());
         return body.acceptDifferences().orElse(false)
                 ? new ClusterCommand.Host(
@@ -166,13 +166,13 @@ public final class CommandResource {
     }
 
     private static ClusterCommand failover(Call call) {
-        var body = Bodies.read(call.allowing(), FailoverRequest.class);
+        var body = Bodies.read(call.checkParameters(), FailoverRequest.class);
         return new ClusterCommand.Failover(
                 candidate(body.candidate()), body.force().orElse(false));
     }
 
     private static ClusterCommand backup(Call call) {
-        var body = Bodies.read(call.allowing(), BackupRequest.class);
+        var body = Bodies.read(call.checkParameters(), BackupRequest.class);
         return new ClusterCommand.Backup(
                 body.type().map(CommandResource::backupType).orElse(BackupType.INCR));
     }
@@ -193,14 +193,14 @@ public final class CommandResource {
     }
 
     private CompletionStage<HttpResponse> place(Call call, Placements placements) {
-        var body = Bodies.read(call.allowing(), AddInstanceRequest.class);
+        var body = Bodies.read(call.checkParameters(), AddInstanceRequest.class);
         return placements
                 .resolved("/address", List.of(body.address()))
                 .thenApply(hosts -> addInstance(call, body, hosts.getFirst()))
                 .thenCompose(command -> placements.ofInstance(
                         call.caller(),
                         command.instance(),
-                        () -> carryOut(_ -> command).handle(call)));
+                        () -> execute(_ -> command).handle(call)));
     }
 
     private static ClusterCommand.AddInstance addInstance(Call call, AddInstanceRequest body, String host) {
@@ -225,11 +225,11 @@ public final class CommandResource {
     }
 
     private static ClusterCommand removeCluster(Call call) {
-        return bare(call, new ClusterCommand.RemoveCluster(call.allowing().flag(Parameters.DELETE_DATA)));
+        return withoutBody(call, new ClusterCommand.RemoveCluster(call.checkParameters().flag(Parameters.DELETE_DATA)));
     }
 
     private static ClusterCommand removeInstance(Call call) {
-        var deleteData = call.allowing().flag(Parameters.DELETE_DATA);
-        return bare(call, new ClusterCommand.RemoveInstance(call.instance(), deleteData));
+        var deleteData = call.checkParameters().flag(Parameters.DELETE_DATA);
+        return withoutBody(call, new ClusterCommand.RemoveInstance(call.instance(), deleteData));
     }
 }

@@ -6,12 +6,12 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.RunningOperations;
 import io.matriarch.explain.IncidentLog;
 import io.matriarch.http.internal.explain.IncidentLogs;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.internal.AbortRequest;
@@ -48,7 +48,7 @@ public final class OperationResource {
                                 .returning(OperationsBody.class, "The running operations.")),
                 Route.get(
                                 "/v1/clusters/{name}/operations",
-                                call -> call.allowing().view(gateway).thenCompose(view -> answer(List.of(view))))
+                                call -> call.checkParameters().view(gateway).thenCompose(view -> answer(List.of(view))))
                         .withContract(Contract.of(
                                         "List the running operations of a cluster, with the commands that end them.")
                                 .returning(OperationsBody.class, "The running operations.")),
@@ -62,7 +62,7 @@ public final class OperationResource {
     }
 
     private CompletionStage<HttpResponse> ofAll(Call call) {
-        var caller = call.allowing().caller();
+        var caller = call.checkParameters().caller();
         return gateway.all()
                 .thenCompose(views -> answer(views.stream()
                         .filter(view -> caller.mayAccess(view.state().name()))
@@ -83,17 +83,17 @@ public final class OperationResource {
                                 status -> all.add(OperationsBody.Running.of(cluster, status, requests, now))));
             }
         }
-        return done.thenApply(_ -> Answers.json(200, new OperationsBody(all)));
+        return done.thenApply(_ -> Responses.json(200, new OperationsBody(all)));
     }
 
     private CompletionStage<HttpResponse> abort(Call call) {
-        var body = Bodies.read(call.allowing(), AbortRequest.class);
+        var body = Bodies.read(call.checkParameters(), AbortRequest.class);
         var asked = new ClusterCommand.Abort(body.operation(), body.force().orElse(false));
         var commands = new CommandResource(gateway);
         return call.caller().role().includes(ApiRole.ADMIN)
-                ? commands.carryOut(_ -> asked).handle(call)
+                ? commands.execute(_ -> asked).handle(call)
                 : call.view(gateway)
-                        .thenCompose(view -> commands.carryOut(_ -> permitted(call.caller(), asked, view))
+                        .thenCompose(view -> commands.execute(_ -> permitted(call.caller(), asked, view))
                                 .handle(call));
     }
 

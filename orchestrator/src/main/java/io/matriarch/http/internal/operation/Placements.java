@@ -5,7 +5,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.RunningOperations;
 import io.matriarch.cluster.internal.Requested;
 import io.matriarch.http.internal.route.Bodies;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Permissions;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.inventory.DeclaredCluster;
@@ -23,7 +23,7 @@ import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.HostLine;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.PitrSource;
 import io.matriarch.runtime.internal.HostAliases;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,11 +115,11 @@ public final class Placements {
     private record Request(Caller caller, List<Claim> claims, Predicate<Claim> releases, boolean dryRun) {}
 
     private final ClusterGateway gateway;
-    private final Journal journal;
+    private final AsyncJournal journal;
     private final HostAliases aliases;
     private final Map<Object, List<Claim>> undecided = new LinkedHashMap<>();
 
-    public Placements(ClusterGateway gateway, Journal journal, HostAliases aliases) {
+    public Placements(ClusterGateway gateway, AsyncJournal journal, HostAliases aliases) {
         this.gateway = gateway;
         this.journal = journal;
         this.aliases = aliases;
@@ -173,7 +173,7 @@ public final class Placements {
             claims(spec.name(), spec.settings(), spec.instances().stream()).forEach(claims::add);
             // A standby cluster gets the data and the passwords of its upstream.
             spec.settings()
-                    .inside()
+                    .databaseSettings()
                     .upstream()
                     .filter(_ -> !caller.hasAllClusters())
                     .ifPresent(upstream -> claims.add(claim(spec.name(), Use.UPSTREAM, upstream.address())));
@@ -192,7 +192,7 @@ public final class Placements {
                 .map(ClusterView::state)
                 .anyMatch(state ->
                         state.name().equals(spec.name()) && state.system().isPresent());
-        var origin = spec.settings().inside().origin().map(Origin::cluster);
+        var origin = spec.settings().databaseSettings().origin().map(PitrSource::cluster);
         if (!hasData && origin.isPresent() && !caller.mayAccess(origin.get())) {
             throw Permissions.outOfScope(
                     caller, "%s is restored from the backups of %s".formatted(spec.name(), origin.get()));
@@ -204,7 +204,7 @@ public final class Placements {
             Caller caller, InstanceSpec instance, Supplier<CompletionStage<T>> command) {
         return gateway.view(instance.id().cluster()).thenCompose(view -> {
             var settings = view.orElseThrow(
-                            () -> Journal.noSuchCluster(instance.id().cluster()))
+                            () -> AsyncJournal.noSuchCluster(instance.id().cluster()))
                     .state()
                     .settings();
             return place(
@@ -257,13 +257,13 @@ public final class Placements {
             return List.of();
         }
         // These clusters would refuse the command, so they keep their hosts.
-        var frozen = views.stream()
+        var busy = views.stream()
                 .map(ClusterView::state)
                 .filter(state ->
                         RunningOperations.refusal(state, Requested.APPLY).isPresent())
                 .map(ClusterState::name)
                 .collect(Collectors.toSet());
-        taken.removeIf(request.releases().and(claim -> !frozen.contains(claim.cluster())));
+        taken.removeIf(request.releases().and(claim -> !busy.contains(claim.cluster())));
         taken.addAll(earlier);
         taken.addAll(request.claims());
         taken.removeIf(claim -> !claim.use().occupies());
@@ -314,7 +314,7 @@ public final class Placements {
                 .map(host -> new Claim(cluster, Optional.empty(), Use.OTHER_SITE, host, Optional.empty()));
         return Stream.concat(
                 Stream.concat(instances.flatMap(instance -> claims(instance, settings)), otherSite),
-                settings.around().virtualAddress().map(vip -> claim(cluster, Use.VIRTUAL_IP, vip.address())).stream());
+                settings.sidecars().virtualAddress().map(vip -> claim(cluster, Use.VIRTUAL_IP, vip.address())).stream());
     }
 
     private static Stream<Claim> claims(InstanceSpec instance, ClusterSettings ofCluster) {

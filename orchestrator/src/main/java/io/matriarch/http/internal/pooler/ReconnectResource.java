@@ -3,12 +3,12 @@ package io.matriarch.http.internal.pooler;
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
-import io.matriarch.http.internal.route.Bounded;
+import io.matriarch.http.internal.route.BoundedRequests;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Reply;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.NoBody;
@@ -39,18 +39,18 @@ public final class ReconnectResource {
     }
 
     private CompletionStage<HttpResponse> reconnect(Call call) {
-        var cluster = call.allowing().cluster();
+        var cluster = call.checkParameters().cluster();
         Bodies.read(call, NoBody.class);
         return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)))
-                .thenCompose(view -> Bounded.map(withPoolers(view), MEMBERS_AT_ONCE, this::reconnect))
-                .thenApply(members -> Answers.json(200, members));
+                .thenApply(view -> view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster)))
+                .thenCompose(view -> BoundedRequests.map(withPoolers(view), MEMBERS_AT_ONCE, this::reconnect))
+                .thenApply(members -> Responses.json(200, members));
     }
 
     private static List<InstanceId> withPoolers(ClusterView view) {
         var state = view.state();
         return state.instances().keySet().stream()
-                .filter(id -> state.settingsOf(id).around().pooler().isPresent())
+                .filter(id -> state.settingsOf(id).sidecars().pooler().isPresent())
                 .toList();
     }
 

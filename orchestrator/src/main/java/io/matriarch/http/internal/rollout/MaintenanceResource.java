@@ -4,12 +4,12 @@ import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.http.internal.operation.CommandResource;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameter;
 import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Rejection;
@@ -20,7 +20,7 @@ import io.matriarch.http.wire.MinorUpgradeRequest;
 import io.matriarch.http.wire.RestartRequest;
 import io.matriarch.http.wire.ScheduleBody;
 import io.matriarch.http.wire.ScheduledSwitchoverRequest;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
@@ -53,28 +53,28 @@ public final class MaintenanceResource {
     public List<Route> routes() {
         var commands = new CommandResource(gateway);
         var changes = Stream.of(
-                Route.post(CLUSTER + "/restart", commands.carryOut(this::restart))
+                Route.post(CLUSTER + "/restart", commands.execute(this::restart))
                         .withContract(Contract.command("Restart one instance or all in turn, now or at a given time.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(RestartRequest.class, "{\"rolling\":true,\"pending\":true}")),
                 Route.post(
                                 CLUSTER + "/restart/abort",
-                                commands.carryOut(
-                                        call -> CommandResource.bare(call, new ClusterCommand.AbortRestart())))
+                                commands.execute(
+                                        call -> CommandResource.withoutBody(call, new ClusterCommand.AbortRestart())))
                         .withContract(
                                 Contract.command("End a rolling restart or a minor upgrade after its current step.")),
-                Route.post(CLUSTER + "/minor-upgrade", commands.carryOut(this::upgrade))
+                Route.post(CLUSTER + "/minor-upgrade", commands.execute(this::upgrade))
                         .withContract(Contract.command(
                                         "Restart in turn the instances that run an older version than is installed.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(MinorUpgradeRequest.class, "{}")),
-                Route.post(CLUSTER + "/schedules/switchover", commands.carryOut(this::switchover))
+                Route.post(CLUSTER + "/schedules/switchover", commands.execute(this::switchover))
                         .withContract(Contract.command("Schedule a switchover.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(
                                         ScheduledSwitchoverRequest.class,
                                         "{\"at\":\"2027-01-31T02:00Z\",\"candidate\":\"pg-test-2\"}")),
-                Route.delete(CLUSTER + "/schedules/{id}", commands.carryOut(MaintenanceResource::cancel))
+                Route.delete(CLUSTER + "/schedules/{id}", commands.execute(MaintenanceResource::cancel))
                         .withContract(Contract.command("Cancel a scheduled operation.")
                                 .taking(SCHEDULE)));
         return Stream.concat(
@@ -95,7 +95,7 @@ public final class MaintenanceResource {
     }
 
     private ClusterCommand restart(Call call) {
-        var body = Bodies.read(call.allowing(), RestartRequest.class);
+        var body = Bodies.read(call.checkParameters(), RestartRequest.class);
         if (body.instance().isPresent() == body.rolling().orElse(false)) {
             throw Bodies.invalid("", "expected either an instance or rolling: true");
         }
@@ -109,7 +109,7 @@ public final class MaintenanceResource {
     }
 
     private ClusterCommand upgrade(Call call) {
-        var body = Bodies.read(call.allowing(), MinorUpgradeRequest.class);
+        var body = Bodies.read(call.checkParameters(), MinorUpgradeRequest.class);
         return new ClusterCommand.Maintain(
                 new Maintenance.RollingRestart(RestartScope.OUTDATED),
                 body.at().map(this::due),
@@ -117,7 +117,7 @@ public final class MaintenanceResource {
     }
 
     private ClusterCommand switchover(Call call) {
-        var body = Bodies.read(call.allowing(), ScheduledSwitchoverRequest.class);
+        var body = Bodies.read(call.checkParameters(), ScheduledSwitchoverRequest.class);
         var candidate = body.candidate().map(name -> Bodies.checked("/candidate", name, InstanceId::parse));
         return new ClusterCommand.Maintain(
                 new Maintenance.Switchover(Optional.empty(), candidate),
@@ -134,20 +134,20 @@ public final class MaintenanceResource {
         try {
             id = new OperationId(call.captures().getOrDefault("id", ""));
         } catch (IllegalArgumentException invalid) {
-            throw new Rejection(Fault.INVALID_NAME, Shown.of(String.valueOf(invalid.getMessage())));
+            throw new Rejection(Fault.INVALID_NAME, SafeText.of(String.valueOf(invalid.getMessage())));
         }
-        return CommandResource.bare(call, new ClusterCommand.CancelSchedule(id));
+        return CommandResource.withoutBody(call, new ClusterCommand.CancelSchedule(id));
     }
 
     private CompletionStage<HttpResponse> ofCluster(Call call) {
-        return call.allowing().view(gateway)
-                .thenApply(view -> Answers.json(200, ScheduleBody.of(view.state())));
+        return call.checkParameters().view(gateway)
+                .thenApply(view -> Responses.json(200, ScheduleBody.of(view.state())));
     }
 
     private CompletionStage<HttpResponse> ofAll(Call call) {
-        var caller = call.allowing().caller();
+        var caller = call.checkParameters().caller();
         return gateway.all()
-                .thenApply(views -> Answers.json(
+                .thenApply(views -> Responses.json(
                         200,
                         views.stream()
                                 .map(ClusterView::state)

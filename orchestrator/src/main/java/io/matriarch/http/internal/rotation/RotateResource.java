@@ -4,7 +4,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.http.internal.operation.CommandResource;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Rejection;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.persistence.secret.SecretStore;
@@ -28,9 +28,9 @@ public final class RotateResource {
 
     private final ClusterGateway gateway;
     private final SecretRevisions revisions;
-    private final Journal journal;
+    private final AsyncJournal journal;
 
-    public RotateResource(ClusterGateway gateway, SecretStore secrets, Journal journal) {
+    public RotateResource(ClusterGateway gateway, SecretStore secrets, AsyncJournal journal) {
         this.gateway = gateway;
         this.revisions = new SecretRevisions(secrets);
         this.journal = journal;
@@ -38,7 +38,7 @@ public final class RotateResource {
 
     public List<Route> routes() {
         var command =
-                new CommandResource(gateway).carryOut(call -> CommandResource.bare(call, new ClusterCommand.Rotate()));
+                new CommandResource(gateway).execute(call -> CommandResource.withoutBody(call, new ClusterCommand.Rotate()));
         return List.of(
                 Route.post("/v1/clusters/{name}/rotate", call -> {
                             var cluster = call.cluster();

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.http.wire.Problem.Violation;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.http.wire.WireJson;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public final class Bodies {
 
     /** JSON tokens: names, values and brackets. Only the files and secrets of an inventory need many. */
-    private static final int MOST_TOKENS = 200_000;
+    private static final int MAX_TOKENS = 200_000;
 
     private static final JsonMapper JSON = limited(WireJson.strict());
     private static final byte[] EMPTY_OBJECT = {'{', '}'};
@@ -30,7 +30,7 @@ public final class Bodies {
     private static JsonMapper limited(JsonMapper json) {
         json.getFactory()
                 .setStreamReadConstraints(StreamReadConstraints.builder()
-                        .maxTokenCount(MOST_TOKENS)
+                        .maxTokenCount(MAX_TOKENS)
                         .build());
         return json;
     }
@@ -95,14 +95,14 @@ public final class Bodies {
             return JSON.readValue(bytes, type);
         } catch (MismatchedInputException mismatch) {
             if (mismatch.getOriginalMessage().startsWith("Missing required")) {
-                throw lacking(JSON.readTree(bytes), type);
+                throw missingFields(JSON.readTree(bytes), type);
             }
             throw mismatch;
         }
     }
 
     /** Jackson names the first missing field only. */
-    private static Rejection lacking(JsonNode body, Class<?> type) {
+    private static Rejection missingFields(JsonNode body, Class<?> type) {
         var missing = JSON.getDeserializationConfig().introspect(JSON.constructType(type)).findProperties().stream()
                 .filter(field -> field.isRequired() && !body.has(field.getName()))
                 .map(field -> "/" + field.getName())
@@ -120,7 +120,7 @@ public final class Bodies {
         try {
             return constructor.apply(value);
         } catch (IllegalArgumentException refused) {
-            throw invalid(path, Shown.of(String.valueOf(refused.getMessage())));
+            throw invalid(path, SafeText.of(String.valueOf(refused.getMessage())));
         }
     }
 
@@ -148,7 +148,7 @@ public final class Bodies {
                 .map(reference -> "/"
                         + (reference.getFieldName() == null
                                 ? String.valueOf(reference.getIndex())
-                                : Shown.of(reference.getFieldName())))
+                                : SafeText.of(reference.getFieldName())))
                 .collect(Collectors.joining());
     }
 }

@@ -14,7 +14,7 @@ import io.matriarch.cluster.ClusterGateway;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.http.wire.Problem.Violation;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -87,7 +87,7 @@ public record Call(
     /** The cluster that the path names, as it is now. Fails with a {@link Rejection} if it does not exist. */
     public CompletionStage<ClusterView> view(ClusterGateway gateway) {
         var cluster = cluster();
-        return gateway.view(cluster).thenApply(view -> view.orElseThrow(() -> Journal.noSuchCluster(cluster)));
+        return gateway.view(cluster).thenApply(view -> view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster)));
     }
 
     public Caller caller() {
@@ -104,7 +104,7 @@ public record Call(
             try {
                 return TokenText.redacted(Attribution.checkedReason(text));
             } catch (IllegalArgumentException invalid) {
-                throw invalidParameter(Parameters.REASON.name(), Shown.of(text), String.valueOf(invalid.getMessage()));
+                throw invalidParameter(Parameters.REASON.name(), SafeText.of(text), String.valueOf(invalid.getMessage()));
             }
         });
         return new Attribution(caller().name(), address(request), reason);
@@ -158,7 +158,7 @@ public record Call(
     private static Rejection invalidName(String variable, String value, String rule) {
         return new Rejection(
                 Fault.INVALID_NAME,
-                "'%s': %s".formatted(Shown.of(value), rule),
+                "'%s': %s".formatted(SafeText.of(value), rule),
                 List.of(Violation.of(variable, value, rule)));
     }
 
@@ -167,12 +167,12 @@ public record Call(
      *
      * @throws Rejection when it has others
      */
-    public Call allowing() {
-        return allowingOnly(contract.parameters().toArray(Parameter[]::new));
+    public Call checkParameters() {
+        return checkOnlyParameters(contract.parameters().toArray(Parameter[]::new));
     }
 
-    /** Like {@link #allowing}, for a subset of those parameters. */
-    public Call allowingOnly(Parameter... parameters) {
+    /** Like {@link #checkParameters}, for a subset of those parameters. */
+    public Call checkOnlyParameters(Parameter... parameters) {
         var allowed = new ArrayList<String>();
         for (var parameter : parameters) {
             if (parameter.place() == Parameter.Place.QUERY) {
@@ -185,7 +185,7 @@ public record Call(
         for (var given : query()) {
             if (!allowed.contains(given.first())) {
                 throw invalidParameter(
-                        Shown.of(given.first()),
+                        SafeText.of(given.first()),
                         given.second(),
                         allowed.isEmpty()
                                 ? "this endpoint takes no query parameters"
@@ -204,11 +204,11 @@ public record Call(
 
     /** The number in a parameter, within its limits; when it is not given, its default or else 0. */
     public long number(Parameter parameter) {
-        long least = parameter.least().orElse(Long.MIN_VALUE);
-        long most = parameter.most().orElse(Long.MAX_VALUE);
+        long least = parameter.min().orElse(Long.MIN_VALUE);
+        long most = parameter.max().orElse(Long.MAX_VALUE);
         return parameter(parameter)
                 .map(value -> number(parameter.name(), value, least, most))
-                .or(parameter::usual)
+                .or(parameter::defaultValue)
                 .orElse(0L);
     }
 
@@ -238,7 +238,7 @@ public record Call(
     public static Rejection invalidParameter(String name, String value, String rule) {
         return new Rejection(
                 Fault.INVALID_PARAMETER,
-                "%s='%s': %s".formatted(name, Shown.of(value), rule),
+                "%s='%s': %s".formatted(name, SafeText.of(value), rule),
                 List.of(Violation.of(name, value, rule)));
     }
 

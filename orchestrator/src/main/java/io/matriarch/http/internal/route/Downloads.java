@@ -44,7 +44,7 @@ public final class Downloads {
                     blocking.execute(() -> write(content, caller, stream.first(), stream.second()));
                     return stream;
                 });
-        return Answers.with(
+        return Responses.with(
                 HttpResponse.create().withEntity(HttpEntities.createChunked(type, bytes)), "Cache-Control", "no-store");
     }
 

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
  * A value in the path, the query or a header of a request.
  *
  * @param types the types that it is parsed as; usually one
- * @param least the minimum of a number, or of a text's length
- * @param most the maximum
- * @param usual the default of a number
+ * @param min the minimum of a number, or of a text's length
+ * @param max the maximum
+ * @param defaultValue the default of a number
  * @param description Markdown; may be empty
  */
 @Withers
@@ -20,9 +20,9 @@ public record Parameter(
         Place place,
         List<Class<?>> types,
         String description,
-        Optional<Long> least,
-        Optional<Long> most,
-        Optional<Long> usual,
+        Optional<Long> min,
+        Optional<Long> max,
+        Optional<Long> defaultValue,
         Optional<Object> example) implements ParameterBuilder.With {
 
     public enum Place {
@@ -53,15 +53,15 @@ public record Parameter(
     }
 
     public Parameter atLeast(long limit) {
-        return withLeast(Optional.of(limit));
+        return withMin(Optional.of(limit));
     }
 
     public Parameter atMost(long limit) {
-        return withMost(Optional.of(limit));
+        return withMax(Optional.of(limit));
     }
 
     public Parameter byDefault(long number) {
-        return withUsual(Optional.of(number));
+        return withDefaultValue(Optional.of(number));
     }
 
     public Parameter suchAs(Object value) {

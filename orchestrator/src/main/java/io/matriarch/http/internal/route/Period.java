@@ -1,6 +1,6 @@
 package io.matriarch.http.internal.route;
 
-import io.matriarch.explain.Moments;
+import io.matriarch.explain.TimeArguments;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -21,8 +21,8 @@ public record Period(Optional<Instant> since, Optional<Instant> until) {
 
     public static Optional<Instant> moment(Call call, Parameter parameter, Instant now) {
         return call.parameter(parameter)
-                .map(text -> Moments.parse(text, now)
-                        .orElseThrow(() -> Call.invalidParameter(parameter.name(), text, Moments.RULE)));
+                .map(text -> TimeArguments.parse(text, now)
+                        .orElseThrow(() -> Call.invalidParameter(parameter.name(), text, TimeArguments.RULE)));
     }
 
     public boolean contains(Instant time) {

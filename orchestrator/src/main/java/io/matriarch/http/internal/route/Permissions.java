@@ -1,6 +1,6 @@
 package io.matriarch.http.internal.route;
 
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Map;
@@ -32,7 +32,7 @@ public final class Permissions {
             case CLUSTER -> {
                 var name = captures.getOrDefault("name", "");
                 if (caller.clusters().stream().map(ClusterName::value).noneMatch(name::equals)) {
-                    throw outOfScope(caller, "this request concerns cluster " + Shown.of(name));
+                    throw outOfScope(caller, "this request concerns cluster " + SafeText.of(name));
                 }
             }
         }

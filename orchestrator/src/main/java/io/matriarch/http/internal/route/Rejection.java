@@ -77,7 +77,7 @@ public final class Rejection extends RuntimeException {
         return violations;
     }
 
-    public HttpResponse withItsHeaders(HttpResponse response) {
+    public HttpResponse addHeadersTo(HttpResponse response) {
         return response.addHeaders(headers.entrySet().stream()
                 .<HttpHeader>map(header -> RawHeader.create(header.getKey(), header.getValue()))
                 .toList());

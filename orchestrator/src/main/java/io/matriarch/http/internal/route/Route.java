@@ -99,7 +99,7 @@ public record Route(
     }
 
     /** Whether calls of this route change something. */
-    public boolean acts() {
+    public boolean isWrite() {
         return !method.equals(HttpMethods.GET);
     }
 
@@ -110,7 +110,7 @@ public record Route(
                 || template.equals("/v1/branches")
                 || template.equals("/v1/sites")
                 || template.equals("/v1/hosts")
-                || (acts() && !template.startsWith("/v1/tokens"));
+                || (isWrite() && !template.startsWith("/v1/tokens"));
     }
 
     /** The values of the template's variables in {@code path}; empty if the path does not match. */

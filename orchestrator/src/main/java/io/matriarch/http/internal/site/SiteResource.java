@@ -7,12 +7,12 @@ import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.internal.plan.Plan;
 import io.matriarch.http.internal.operation.AffectedClusters;
 import io.matriarch.http.internal.operation.CommandResource;
-import io.matriarch.http.internal.route.Answers;
+import io.matriarch.http.internal.route.Responses;
 import io.matriarch.http.internal.route.Bodies;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
 import io.matriarch.http.internal.route.Fault;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Permissions;
 import io.matriarch.http.internal.route.Rejection;
@@ -63,41 +63,41 @@ public final class SiteResource {
                                         .withDescription(
                                                 "The caller needs access to both. The answer has the events and the sequence number of the upstream; the operation ends with `site-switch-ended` in both journals.")
                                         .reading(SiteRequests.Planned.class, "{}")),
-                Route.post(SITE + "/demote", affected.withOtherSite(commands.carryOut(SiteResource::demote)))
+                Route.post(SITE + "/demote", affected.withOtherSite(commands.execute(SiteResource::demote)))
                         .withContract(Contract.command("Stop writes at this site and issue a token.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .withDescription("The status of the site has the token once it is issued.")
                                 .reading(SiteRequests.Planned.class, "{}")),
-                Route.post(SITE + "/promote", affected.withOtherSite(commands.carryOut(SiteResource::promote)))
+                Route.post(SITE + "/promote", affected.withOtherSite(commands.execute(SiteResource::promote)))
                         .withContract(Contract.command("Make this standby cluster writable.")
                                 .withDescription(
                                         "Without `token` and `force` it takes the token that the other site's servers show.")
                                 .reading(SiteRequests.Promote.class, "{\"force\":true,\"dryRun\":true}")),
-                Route.post(SITE + "/refuse", affected.withOtherSite(commands.carryOut(SiteResource::refuse)))
+                Route.post(SITE + "/refuse", affected.withOtherSite(commands.execute(SiteResource::refuse)))
                         .withContract(
                                 Contract.command("Refuse a token for good, so that its issuer becomes writable again.")
                                         .reading(
                                                 SiteRequests.Refuse.class,
                                                 "{\"token\":\"site1:4f1c9a:1:pg-test:7268616322854375442:1:0/3000100:1:9f667fa9\"}")),
-                Route.post(SITE + "/rejoin", affected.withOtherSite(commands.carryOut(SiteResource::rejoin)))
+                Route.post(SITE + "/rejoin", affected.withOtherSite(commands.execute(SiteResource::rejoin)))
                         .withContract(Contract.command(
                                         "Make a fenced cluster the standby; WAL that the other site lacks goes to quarantine.")
                                 .reading(DryRunRequest.class, "{}")));
     }
 
     private CompletionStage<HttpResponse> ofAll(Call call) {
-        var caller = call.allowing().caller();
+        var caller = call.checkParameters().caller();
         return gateway.all().thenApply(views -> {
             var visible = views.stream()
                     .filter(view -> caller.mayAccess(view.state().name()))
                     .toList();
-            return Answers.json(200, SiteBody.All.of(visible));
+            return Responses.json(200, SiteBody.All.of(visible));
         });
     }
 
     /** A peer that does not respond is left out. */
     private CompletionStage<HttpResponse> status(Call call) {
-        return call.allowing().view(gateway)
+        return call.checkParameters().view(gateway)
                 .thenCompose(view -> SitePair.of(view.state().settings())
                         .map(SitePair::peer)
                         .filter(call.caller()::mayAccess)
@@ -109,12 +109,12 @@ public final class SiteResource {
                                         SitePair.isIn(view.state().settings())
                                                 ? call.cluster() + " has no leader yet"
                                                 : unpaired(call.cluster())))))
-                .thenApply(body -> Answers.json(200, body));
+                .thenApply(body -> Responses.json(200, body));
     }
 
     /** The path names the standby cluster. The answer is that of the writable one, where the operation begins. */
     private CompletionStage<HttpResponse> switchover(Call call) {
-        var body = Bodies.read(call.allowing(), SiteRequests.Planned.class);
+        var body = Bodies.read(call.checkParameters(), SiteRequests.Planned.class);
         var dropSlots = body.dropSlots().orElse(false);
         var dryRun = body.dryRun().orElse(false);
         var check = new ClusterCommand.Site(new SiteRequest.Check(dropSlots), dryRun);
@@ -158,14 +158,14 @@ public final class SiteResource {
     }
 
     private static ClusterCommand demote(Call call) {
-        var body = Bodies.read(call.allowing(), SiteRequests.Planned.class);
+        var body = Bodies.read(call.checkParameters(), SiteRequests.Planned.class);
         return new ClusterCommand.Site(
                 new SiteRequest.Demote(false, body.dropSlots().orElse(false)),
                 body.dryRun().orElse(false));
     }
 
     private static ClusterCommand promote(Call call) {
-        var body = Bodies.read(call.allowing(), SiteRequests.Promote.class);
+        var body = Bodies.read(call.checkParameters(), SiteRequests.Promote.class);
         var force = body.force().orElse(false);
         if (force && body.token().isPresent()) {
             throw Bodies.invalid("/force", "give either token or force");
@@ -178,13 +178,13 @@ public final class SiteResource {
     }
 
     private static ClusterCommand refuse(Call call) {
-        var body = Bodies.read(call.allowing(), SiteRequests.Refuse.class);
+        var body = Bodies.read(call.checkParameters(), SiteRequests.Refuse.class);
         return new ClusterCommand.Site(
                 new SiteRequest.Refuse(token(body.token())), body.dryRun().orElse(false));
     }
 
     private static ClusterCommand rejoin(Call call) {
-        var body = Bodies.read(call.allowing(), DryRunRequest.class);
+        var body = Bodies.read(call.checkParameters(), DryRunRequest.class);
         return new ClusterCommand.Site(new SiteRequest.Rejoin(), body.dryRun().orElse(false));
     }
 

@@ -12,7 +12,7 @@ import io.matriarch.http.internal.route.Parameters;
 import io.matriarch.http.internal.route.Route;
 import io.matriarch.http.wire.DryRunRequest;
 import io.matriarch.http.wire.MajorUpgradeRequest;
-import io.matriarch.http.wire.Shown;
+import io.matriarch.http.wire.SafeText;
 import io.matriarch.http.wire.internal.RequestLimits;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -29,7 +29,7 @@ public final class MajorUpgradeResource {
 
     private static final String PATH = "/v1/clusters/{name}/major-upgrade";
 
-    private static final int MOST_TRUSTED = 1_000;
+    private static final int MAX_TRUSTED = 1_000;
 
     private MajorUpgradeResource() {}
 
@@ -42,14 +42,14 @@ public final class MajorUpgradeResource {
                                         "Upgrade to another major version of PostgreSQL, or only rehearse that.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(MajorUpgradeRequest.class, "{\"to\":18,\"dryRun\":true}")),
-                Route.post(PATH + "/confirm", commands.carryOut(call -> decision(call, new UpgradeRequest.Confirm())))
+                Route.post(PATH + "/confirm", commands.execute(call -> decision(call, new UpgradeRequest.Confirm())))
                         .withContract(Contract.command(
                                         "Confirm a major upgrade: upgrade the fallback and delete the old data directories.")
                                 .reading(DryRunRequest.class, "{}")),
                 Route.post(
                                 PATH + "/rollback",
                                 affected.withStandbys(
-                                        commands.carryOut(call -> decision(call, new UpgradeRequest.Rollback()))))
+                                        commands.execute(call -> decision(call, new UpgradeRequest.Rollback()))))
                         .withContract(Contract.command(
                                         "Roll a major upgrade back to its fallback. All writes since the upgrade are lost.")
                                 .reading(DryRunRequest.class, "{}")));
@@ -62,7 +62,7 @@ public final class MajorUpgradeResource {
                 .handle((views, failure) -> failure == null
                         ? dependents(call, views)
                         : List.of("it could not be checked whether standby clusters stream from this one"))
-                .thenCompose(warnings -> commands.carryOut(
+                .thenCompose(warnings -> commands.execute(
                                 _ -> start, plan -> plan.with(List.of(), List.of(), warnings))
                         .handle(call));
     }
@@ -91,12 +91,12 @@ public final class MajorUpgradeResource {
     }
 
     private static ClusterCommand decision(Call call, UpgradeRequest request) {
-        var body = Bodies.read(call.allowing(), DryRunRequest.class);
+        var body = Bodies.read(call.checkParameters(), DryRunRequest.class);
         return new ClusterCommand.UpgradeMajor(request, body.dryRun().orElse(false));
     }
 
     private static ClusterCommand start(Call call) {
-        var body = Bodies.read(call.allowing(), MajorUpgradeRequest.class);
+        var body = Bodies.read(call.checkParameters(), MajorUpgradeRequest.class);
         if (body.to() < RequestLimits.LOWEST_TARGET_VERSION || body.to() > RequestLimits.HIGHEST_TARGET_VERSION) {
             throw Bodies.invalid(
                     "/to",
@@ -122,9 +122,9 @@ public final class MajorUpgradeResource {
     }
 
     private static List<String> trusted(List<String> roles) {
-        if (roles.size() > MOST_TRUSTED
+        if (roles.size() > MAX_TRUSTED
                 || !roles.stream().allMatch(role -> role != null && role.matches("[^\\x00]{1,63}"))) {
-            throw Bodies.invalid("/trust", "expected at most %d names of roles".formatted(MOST_TRUSTED));
+            throw Bodies.invalid("/trust", "expected at most %d names of roles".formatted(MAX_TRUSTED));
         }
         return roles;
     }

@@ -11,7 +11,7 @@ import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public record BranchBody(
                 .spec()
                 .address();
         var open = operation.running().open();
-        var at = branch.restoration().map(Restoration::target).orElse(null) instanceof RecoveryTarget.Moment(var moment)
+        var at = branch.restoration().map(RestoreSpec::target).orElse(null) instanceof RecoveryTarget.Moment(var moment)
                 ? moment
                 : operation.running().job().startedAt();
         return new BranchBody(

@@ -9,7 +9,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.host.HostOrder;
 import io.matriarch.protocol.internal.host.HostWork;
-import io.matriarch.protocol.internal.host.Standing;
+import io.matriarch.protocol.internal.host.HostEligibility;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.OneOf;
 import io.matriarch.protocol.internal.schema.Schema;
@@ -84,7 +84,7 @@ public record HostsBody(
                             .distinct()
                             .sorted()
                             .toList(),
-                    new Standing(host.cluster(), host.member()).finding(),
+                    new HostEligibility(host.cluster(), host.member()).finding(),
                     order.map(one -> one.operation().value()),
                     order.map(HostOrder::kind),
                     work.map(one -> one.phase().word()),

@@ -14,7 +14,7 @@ public final class RequestLimits {
     public static final int LOWEST_BRANCH_PORT = 1024;
     public static final int HIGHEST_PORT = 65_535;
 
-    public static final long USUAL_TOKEN_SECONDS = 90 * DAY_SECONDS;
+    public static final long DEFAULT_TOKEN_SECONDS = 90 * DAY_SECONDS;
     public static final long LONGEST_TOKEN_SECONDS = 3_650 * DAY_SECONDS;
 
     private RequestLimits() {}

@@ -15,7 +15,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.internal.schema.Is;
 import io.matriarch.protocol.internal.schema.Schema;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.RestoreEstimate;
 import io.matriarch.recovery.internal.RestorePlan;
 import java.util.List;
@@ -52,7 +52,7 @@ public record RestorePlanBody(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<PlanBody>> plans)
         implements Planned {
 
-    public static RestorePlanBody of(DecisionContext context, Restoration asked, RestorePlan plan, Plan made) {
+    public static RestorePlanBody of(DecisionContext context, RestoreSpec asked, RestorePlan plan, Plan made) {
         var state = context.state();
         var wal = plan.walBytes(asked.target());
         var estimate = RestoreEstimate.of(
@@ -79,7 +79,7 @@ public record RestorePlanBody(
                 PlanBody.all(Stream.of(made)));
     }
 
-    private static String lostCommits(ClusterState state, Restoration asked, RestorePlan plan) {
+    private static String lostCommits(ClusterState state, RestoreSpec asked, RestorePlan plan) {
         var after = switch (asked.target()) {
             case RecoveryTarget.EndOfWal _ ->
                 "%s, archived at %s".formatted(plan.end(), plan.reach().archivedAt());

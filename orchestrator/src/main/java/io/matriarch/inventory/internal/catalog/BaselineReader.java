@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 final class BaselineReader {
 
     /** Every agent of the cluster gets all of them in one message. */
-    private static final int MOST_BYTES = 256 << 10;
+    private static final int MAX_BYTES = 256 << 10;
 
-    private static final Pattern OF_PSQL = Pattern.compile("(?im)^(\\\\|COPY\\b.*\\bFROM\\s+STDIN\\b)");
+    private static final Pattern PSQL_ONLY = Pattern.compile("(?im)^(\\\\|COPY\\b.*\\bFROM\\s+STDIN\\b)");
 
     private final TypedReader reader;
     private int bytes;
@@ -32,11 +32,11 @@ final class BaselineReader {
                 "baseline must be a file name",
                 "file not found in the inventory's directory or its files/ subdirectory; the database is created without a baseline");
         bytes += sql.map(text -> text.getBytes(StandardCharsets.UTF_8).length).orElse(0);
-        if (bytes > MOST_BYTES) {
+        if (bytes > MAX_BYTES) {
             return reader.refuse(
-                    at, "the baselines of a cluster must not exceed %d KiB in total".formatted(MOST_BYTES >> 10));
+                    at, "the baselines of a cluster must not exceed %d KiB in total".formatted(MAX_BYTES >> 10));
         }
-        if (sql.filter(text -> OF_PSQL.matcher(text).find()).isPresent()) {
+        if (sql.filter(text -> PSQL_ONLY.matcher(text).find()).isPresent()) {
             return reader.refuse(
                     at, "a baseline must be plain SQL, without psql meta-commands (\\) or COPY FROM stdin");
         }
@@ -44,7 +44,7 @@ final class BaselineReader {
     }
 
     /** A digest that identifies a baseline without revealing it. */
-    static String mark(Secret baseline) {
+    static String digest(Secret baseline) {
         return UUID.nameUUIDFromBytes(baseline.value().getBytes(StandardCharsets.UTF_8))
                 .toString();
     }

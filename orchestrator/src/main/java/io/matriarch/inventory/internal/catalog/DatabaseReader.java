@@ -16,7 +16,7 @@ import io.matriarch.protocol.spec.DatabaseDetails.Absent;
 import io.matriarch.protocol.spec.DatabaseDetails.Creation;
 import io.matriarch.protocol.spec.DatabaseDetails.LocaleProvider;
 import io.matriarch.protocol.spec.DatabaseSpec;
-import io.matriarch.protocol.spec.Farewell;
+import io.matriarch.protocol.spec.PendingDrop;
 import io.matriarch.protocol.spec.PoolerSpec.PooledDatabase;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,9 +56,9 @@ public final class DatabaseReader {
             "strategy",
             "tablespace",
             "baseline");
-    public static final List<String> LATER = List.of("register_datasource");
+    public static final List<String> UNSUPPORTED = List.of("register_datasource");
 
-    public static final List<String> ACTED_ON = Stream.concat(OF_DATABASE.stream(), PoolFields.OF_DATABASES.stream())
+    public static final List<String> SUPPORTED = Stream.concat(OF_DATABASE.stream(), PoolFields.OF_DATABASES.stream())
             .toList();
 
     private static final String NAME_RULE =
@@ -73,7 +73,7 @@ public final class DatabaseReader {
 
     private final TypedReader reader;
     private final SortedSet<RoleName> declared;
-    private final List<RoleName> guests;
+    private final List<RoleName> alwaysAdmitted;
     private final List<RoleName> users;
     private final Names common;
     private final SortedMap<DatabaseName, Value> places = new TreeMap<>();
@@ -83,19 +83,19 @@ public final class DatabaseReader {
     /**
      * {@code declared} has the roles that may own a database.
      *
-     * @param guests the roles that keep {@code CONNECT} with {@code revokeconn}
+     * @param alwaysAdmitted the roles that keep {@code CONNECT} with {@code revokeconn}
      * @param users the roles that may use PgBouncer
      * @param common what every database has ({@code pg_default_schemas}, {@code pg_default_extensions})
      */
     public DatabaseReader(
             TypedReader reader,
             SortedSet<RoleName> declared,
-            List<RoleName> guests,
+            List<RoleName> alwaysAdmitted,
             List<RoleName> users,
             Names common) {
         this.reader = reader;
         this.declared = declared;
-        this.guests = guests;
+        this.alwaysAdmitted = alwaysAdmitted;
         this.users = users;
         this.common = common;
         baselineReader = new BaselineReader(reader);
@@ -106,7 +106,7 @@ public final class DatabaseReader {
      *
      * @param places the schemas of extensions that have one declared
      */
-    public record Names(Wishes<String> schemas, Wishes<String> extensions, SortedMap<String, String> places) {
+    public record Names(DesiredPresence<String> schemas, DesiredPresence<String> extensions, SortedMap<String, String> places) {
 
         public Names with(Names others) {
             var all = new TreeMap<>(places);
@@ -124,20 +124,20 @@ public final class DatabaseReader {
      */
     public record Databases(
             List<DatabaseSpec> databases,
-            List<Farewell> dropped,
+            List<PendingDrop> dropped,
             List<PooledDatabase> pooled,
             SortedMap<DatabaseName, Secret> baselines) {}
 
     public Databases read(Optional<Value> databases) {
         var specs = new ArrayList<DatabaseSpec>();
-        var dropped = new ArrayList<Farewell>();
+        var dropped = new ArrayList<PendingDrop>();
         var pooled = new ArrayList<PooledDatabase>();
         databases
                 .map(value -> reader.list(value, "pg_databases must be a list of databases"))
                 .orElse(List.of())
-                .forEach(item -> RecordFields.of(reader, item, "pg_databases", ACTED_ON, LATER)
+                .forEach(item -> RecordFields.of(reader, item, "pg_databases", SUPPORTED, UNSUPPORTED)
                         .ifPresent(fields -> name(fields).ifPresent(name -> {
-                            if (fields.isWanted("database")) {
+                            if (fields.isDeclaredPresent("database")) {
                                 specs.add(database(name, fields));
                                 new PoolFields(reader, fields)
                                         .database(name, users)
@@ -145,16 +145,16 @@ public final class DatabaseReader {
                             } else if (name.equals(MAINTENANCE)) {
                                 reader.refuse(fields.value(), "the maintenance database postgres cannot be dropped");
                             } else {
-                                dropped.add(Farewell.to(Farewell.Kind.DATABASE, name.value()));
+                                dropped.add(PendingDrop.of(PendingDrop.Kind.DATABASE, name.value()));
                             }
                         })));
-        specs.addAll(everywhere(databases));
+        specs.addAll(builtInDatabases(databases));
         return new Databases(List.copyOf(specs), List.copyOf(dropped), List.copyOf(pooled), baselines);
     }
 
     /** Default schemas and extensions are also created in template1 and postgres. */
-    private List<DatabaseSpec> everywhere(Optional<Value> declared) {
-        if (common.schemas().wanted().isEmpty() && common.extensions().wanted().isEmpty()) {
+    private List<DatabaseSpec> builtInDatabases(Optional<Value> declared) {
+        if (common.schemas().present().isEmpty() && common.extensions().present().isEmpty()) {
             return List.of();
         }
         return Stream.of(TEMPLATE, MAINTENANCE)
@@ -167,8 +167,8 @@ public final class DatabaseReader {
                         Optional.empty(),
                         -1,
                         false,
-                        common.schemas().wanted(),
-                        common.extensions().wanted(),
+                        common.schemas().present(),
+                        common.extensions().present(),
                         Optional.empty(),
                         Optional.of(common.places())
                                 .filter(places -> !places.isEmpty())
@@ -212,7 +212,7 @@ public final class DatabaseReader {
                         reader,
                         fields.list("extensions", "extensions must be a list of names"),
                         "pg_databases[].extensions"));
-        var absent = new Absent(names.schemas().unwanted(), names.extensions().unwanted());
+        var absent = new Absent(names.schemas().absent(), names.extensions().absent());
         var barred = fields.flag("revokeconn", false);
         var details = new DatabaseDetails(
                 fields.parameters(),
@@ -225,11 +225,11 @@ public final class DatabaseReader {
                 fields.word("lc_ctype"),
                 fields.get("is_template").flatMap(reader::bool),
                 Optional.of(absent).filter(some -> !some.equals(Absent.NONE)),
-                Optional.of(guests).filter(some -> barred && !some.isEmpty()),
+                Optional.of(alwaysAdmitted).filter(some -> barred && !some.isEmpty()),
                 fields.get("allowconn").flatMap(reader::bool),
                 provider(fields),
                 Optional.of(schemaOwners(fields)).filter(owners -> !owners.isEmpty()),
-                Optional.of(creation(name, fields)).filter(some -> !some.equals(Creation.USUAL)));
+                Optional.of(creation(name, fields)).filter(some -> !some.equals(Creation.DEFAULT)));
         return new DatabaseSpec(
                 name,
                 fields.get("owner").flatMap(this::owner),
@@ -238,8 +238,8 @@ public final class DatabaseReader {
                 fields.word("locale"),
                 fields.connectionLimit(),
                 barred,
-                names.schemas().wanted(),
-                names.extensions().wanted(),
+                names.schemas().present(),
+                names.extensions().present(),
                 fields.text("comment"),
                 Optional.of(details).filter(some -> !some.equals(DatabaseDetails.NONE)));
     }
@@ -250,7 +250,7 @@ public final class DatabaseReader {
             if (item.node() instanceof Mapping schema
                     && schema.entries().get("name") instanceof Scalar name
                     && schema.entries().get("owner") instanceof Scalar owner
-                    && RecordFields.isWanted(reader, item)) {
+                    && RecordFields.isDeclaredPresent(reader, item)) {
                 owner(item.field("owner", owner)).ifPresent(role -> owners.put(name.text(), role));
             }
         }
@@ -294,7 +294,7 @@ public final class DatabaseReader {
                                 .map(DatabaseName::value)
                                 .filter(name -> !name.equals("pg_global"))
                                 .or(() -> reader.refuse(at, tablespaces))),
-                Optional.ofNullable(baselines.get(database)).map(BaselineReader::mark));
+                Optional.ofNullable(baselines.get(database)).map(BaselineReader::digest));
     }
 
     private Optional<String> template(RecordFields fields) {
@@ -321,8 +321,8 @@ public final class DatabaseReader {
         var names = new LinkedHashMap<String, Boolean>();
         items.forEach(item -> RecordFields.nameOf(reader, item, list, fields)
                 .flatMap(at -> name(reader, at, list))
-                .ifPresent(name -> names.put(name, RecordFields.isWanted(reader, item))));
-        return new Names(new Wishes<>(names), new Wishes<>(Map.of()), new TreeMap<>());
+                .ifPresent(name -> names.put(name, RecordFields.isDeclaredPresent(reader, item))));
+        return new Names(new DesiredPresence<>(names), new DesiredPresence<>(Map.of()), new TreeMap<>());
     }
 
     /** The extensions in such a list, each with its schema if one is declared. */
@@ -333,7 +333,7 @@ public final class DatabaseReader {
             RecordFields.nameOf(reader, item, list, "schema", "state")
                     .flatMap(at -> name(reader, at, list))
                     .ifPresent(extension -> {
-                        names.put(extension, RecordFields.isWanted(reader, item));
+                        names.put(extension, RecordFields.isDeclaredPresent(reader, item));
                         if (item.node() instanceof Mapping fields) {
                             fields.get("schema")
                                     .flatMap(node -> name(reader, item.field("schema", node), list))
@@ -341,7 +341,7 @@ public final class DatabaseReader {
                         }
                     });
         }
-        return new Names(new Wishes<>(Map.of()), new Wishes<>(names), places);
+        return new Names(new DesiredPresence<>(Map.of()), new DesiredPresence<>(names), places);
     }
 
     private static Optional<String> name(TypedReader reader, Value at, String list) {

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * The admin role or the monitoring role. Pigsty creates both in every cluster, so their names and passwords have their
  * own keys.
  *
- * @param usual the role's attributes, unless a list of roles declares it
+ * @param defaults the role's attributes, unless a list of roles declares it
  */
-public record KnownAccount(RoleSpec usual, Value password) {
+public record KnownAccount(RoleSpec defaults, Value password) {
 
     /** The variables that are read here. */
     public static final List<String> KEYS =
@@ -58,13 +58,13 @@ public record KnownAccount(RoleSpec usual, Value password) {
                 Optional.empty());
     }
 
-    private static Optional<KnownAccount> read(HostVariables host, TypedReader reader, String prefix, RoleSpec usual) {
+    private static Optional<KnownAccount> read(HostVariables host, TypedReader reader, String prefix, RoleSpec defaults) {
         var role = host.get(prefix + "_username")
                 .flatMap(at -> reader.named(at, RoleReader.NAME_RULE, RoleName::new))
-                .map(usual::withName)
-                .orElse(usual);
+                .map(defaults::withName)
+                .orElse(defaults);
         return host.get(prefix + "_password")
-                .filter(at -> !TypedReader.isNull(at) && !RoleReader.OURS.contains(role.name()))
+                .filter(at -> !TypedReader.isNull(at) && !RoleReader.SYSTEM_ROLES.contains(role.name()))
                 .map(at -> new KnownAccount(role, at));
     }
 }

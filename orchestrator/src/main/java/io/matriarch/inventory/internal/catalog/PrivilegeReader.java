@@ -36,7 +36,7 @@ public final class PrivilegeReader {
     /** @param usesGroups whether the inventory asks for the groups {@code dbrole_*}, which mean nothing without their privileges */
     public List<DefaultPrivilege> read(Optional<Value> privileges, boolean usesGroups) {
         if (privileges.isEmpty()) {
-            return usesGroups ? ofTheDistribution() : List.of();
+            return usesGroups ? pigstyDefaults() : List.of();
         }
         var read = new ArrayList<DefaultPrivilege>();
         for (var item : reader.list(privileges.get(), "pg_default_privileges must be a list of GRANT statements")) {
@@ -53,7 +53,7 @@ public final class PrivilegeReader {
     }
 
     /** Pigsty's default privileges for its {@code dbrole_*} groups. */
-    private static List<DefaultPrivilege> ofTheDistribution() {
+    private static List<DefaultPrivilege> pigstyDefaults() {
         var privileges = new ArrayList<DefaultPrivilege>();
         for (var reading : List.of("dbrole_readonly", "dbrole_offline")) {
             privileges.add(grant(Objects.SCHEMAS, reading, "USAGE"));

@@ -8,7 +8,7 @@ import io.matriarch.inventory.internal.variable.Value;
 import io.matriarch.inventory.yaml.YamlNode.Scalar;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.Farewell;
+import io.matriarch.protocol.spec.PendingDrop;
 import io.matriarch.protocol.spec.MetricsSpec;
 import io.matriarch.protocol.spec.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.RoleDetails;
@@ -49,9 +49,9 @@ public final class RoleReader {
             "expire_in",
             "expire_at",
             "parameters");
-    public static final List<String> LATER = List.of("pool_size", "search_path");
+    public static final List<String> UNSUPPORTED = List.of("pool_size", "search_path");
 
-    public static final List<String> ACTED_ON =
+    public static final List<String> SUPPORTED =
             Stream.concat(OF_ROLE.stream(), PoolFields.OF_USERS.stream()).toList();
 
     /** Pigsty's group roles. They are created, without login, when the inventory mentions one. */
@@ -63,7 +63,7 @@ public final class RoleReader {
     /** Role names that PostgreSQL reserves. */
     private static final List<String> RESERVED = List.of("public", "none");
 
-    static final List<RoleName> OURS = List.of(InventoryKeys.SUPERUSER, new RoleName("replicator"));
+    static final List<RoleName> SYSTEM_ROLES = List.of(InventoryKeys.SUPERUSER, new RoleName("replicator"));
 
     static final String NAME_RULE =
             "a role name must have 1 to 63 bytes and no control characters, must not start with pg_, and must not be public or none";
@@ -99,7 +99,7 @@ public final class RoleReader {
             List<RoleSpec> roles,
             SortedMap<RoleName, Secret> passwords,
             SortedSet<RoleName> names,
-            List<Farewell> dropped,
+            List<PendingDrop> dropped,
             List<PooledUser> pooled) {
 
         /** Whether only a hash of the role's password is declared, so that Matriarch cannot log in with it. */
@@ -112,17 +112,17 @@ public final class RoleReader {
 
     public Roles read(Optional<Value> defaults, Optional<Value> users) {
         var wanted = new LinkedHashMap<RoleName, RecordFields>();
-        var dropped = new ArrayList<Farewell>();
+        var dropped = new ArrayList<PendingDrop>();
         records(defaults, "pg_default_roles")
-                .filter(fields -> !isOurs(fields))
+                .filter(fields -> !isSystemRole(fields))
                 .forEach(fields -> sort(fields, wanted, dropped));
         records(users, "pg_users").forEach(fields -> sort(fields, wanted, dropped));
         var names = new TreeSet<>(wanted.keySet());
         wanted.forEach((name, fields) -> roles.add(role(name, fields, names)));
         accounts.stream()
-                .filter(account -> !places.containsKey(account.usual().name()))
+                .filter(account -> !places.containsKey(account.defaults().name()))
                 .forEach(account -> {
-                    names.add(account.usual().name());
+                    names.add(account.defaults().name());
                     account(account);
                 });
         return new Roles(List.copyOf(roles), passwords, names, dropped, List.copyOf(pooled));
@@ -131,34 +131,34 @@ public final class RoleReader {
     private Stream<RecordFields> records(Optional<Value> list, String key) {
         return list.stream()
                 .flatMap(value -> reader.list(value, key + " must be a list of users").stream())
-                .flatMap(item -> RecordFields.of(reader, item, key, ACTED_ON, LATER).stream());
+                .flatMap(item -> RecordFields.of(reader, item, key, SUPPORTED, UNSUPPORTED).stream());
     }
 
     /**
      * Pigsty's {@code pg_default_roles} lists the superuser and the replication role, which Matriarch manages itself.
      */
-    private boolean isOurs(RecordFields fields) {
-        var ours = fields.get("name").flatMap(Value::text).filter(this::isOurs).isPresent();
+    private boolean isSystemRole(RecordFields fields) {
+        var ours = fields.get("name").flatMap(Value::text).filter(this::isSystemRole).isPresent();
         if (ours) {
             reader.findings().adjusted(fields.value(), "this role is managed by Matriarch; the declaration is ignored");
         }
         return ours;
     }
 
-    private boolean isOurs(String name) {
-        return Stream.concat(OURS.stream(), Stream.of(replicator))
+    private boolean isSystemRole(String name) {
+        return Stream.concat(SYSTEM_ROLES.stream(), Stream.of(replicator))
                 .map(RoleName::value)
                 .anyMatch(name::equals);
     }
 
-    private void sort(RecordFields fields, Map<RoleName, RecordFields> wanted, List<Farewell> dropped) {
+    private void sort(RecordFields fields, Map<RoleName, RecordFields> wanted, List<PendingDrop> dropped) {
         name(fields).ifPresent(name -> {
-            if (fields.isWanted("role")) {
+            if (fields.isDeclaredPresent("role")) {
                 wanted.put(name, fields);
             } else if (DEFAULT_ROLES.contains(name)) {
                 reader.refuse(fields.value(), "the default group roles cannot be dropped");
             } else {
-                dropped.add(Farewell.to(Farewell.Kind.ROLE, name.value()));
+                dropped.add(PendingDrop.of(PendingDrop.Kind.ROLE, name.value()));
             }
         });
     }
@@ -177,7 +177,7 @@ public final class RoleReader {
             reader.refuse(at, NAME_RULE);
             return false;
         }
-        if (isOurs(name.value())) {
+        if (isSystemRole(name.value())) {
             reader.refuse(
                     at,
                     "the roles postgres and %s are managed by Matriarch and cannot be declared".formatted(replicator));
@@ -192,19 +192,19 @@ public final class RoleReader {
     }
 
     private void account(KnownAccount account) {
-        password(account.usual().name(), account.password()).ifPresent(secret -> {
-            passwords.put(account.usual().name(), secret);
+        password(account.defaults().name(), account.password()).ifPresent(secret -> {
+            passwords.put(account.defaults().name(), secret);
             if (PoolFields.canHold(reader, account.password(), secret)) {
-                pooled.add(new PooledUser(account.usual().name(), Optional.empty(), Optional.empty()));
+                pooled.add(new PooledUser(account.defaults().name(), Optional.empty(), Optional.empty()));
             }
-            roles.add(account.usual());
+            roles.add(account.defaults());
         });
     }
 
     private RoleSpec role(RoleName name, RecordFields fields, SortedSet<RoleName> declared) {
         var password = fields.get("password")
                 .or(() -> accounts.stream()
-                        .filter(account -> account.usual().name().equals(name))
+                        .filter(account -> account.defaults().name().equals(name))
                         .map(KnownAccount::password)
                         .findFirst())
                 .flatMap(at -> password(name, at));
@@ -225,7 +225,7 @@ public final class RoleReader {
                 fields.flag("replication", false),
                 fields.flag("bypassrls", false),
                 fields.connectionLimit(),
-                memberships.roles().wanted(),
+                memberships.roles().present(),
                 fields.text("comment"),
                 Optional.of(details(fields, memberships)).filter(details -> !details.equals(RoleDetails.NONE)));
     }
@@ -240,7 +240,7 @@ public final class RoleReader {
                 fields.parameters(),
                 days,
                 days.isPresent() ? Optional.empty() : until,
-                Optional.of(memberships.roles().unwanted()).filter(some -> !some.isEmpty()),
+                Optional.of(memberships.roles().absent()).filter(some -> !some.isEmpty()),
                 Optional.of(memberships.grants()).filter(some -> !some.isEmpty()));
     }
 
@@ -286,13 +286,13 @@ public final class RoleReader {
      *
      * @param grants the memberships that have options
      */
-    private record Memberships(Wishes<RoleName> roles, List<Grant> grants) {}
+    private record Memberships(DesiredPresence<RoleName> roles, List<Grant> grants) {}
 
     private Memberships memberships(RoleName name, RecordFields fields, SortedSet<RoleName> declared) {
         var memberships = new LinkedHashMap<RoleName, Boolean>();
         var grants = new TreeMap<RoleName, Grant>();
         for (var item : fields.list("roles", "roles must be a list of role names")) {
-            var wanted = RecordFields.isWanted(reader, item);
+            var wanted = RecordFields.isDeclaredPresent(reader, item);
             RecordFields.nameOf(reader, item, "pg_users[].roles", "state", "admin", "set", "inherit")
                     .flatMap(at -> reader.named(at, MEMBER_RULE, RoleName::new)
                             .filter(role -> !wanted || isKnown(role, declared) || refused(at, MEMBER_RULE))
@@ -303,7 +303,7 @@ public final class RoleReader {
                     });
         }
         grants.values().removeIf(grant -> grant.equals(Grant.of(grant.role())));
-        return new Memberships(new Wishes<>(memberships), List.copyOf(grants.values()));
+        return new Memberships(new DesiredPresence<>(memberships), List.copyOf(grants.values()));
     }
 
     private Grant grant(RoleName role, Value item) {

@@ -16,10 +16,10 @@ public final class AsyncServices {
 
     /** A sentence for each service that has a target in async mode, and none once every standby that can be synchronous is. */
     public static List<String> withoutTarget(ClusterSettings settings, List<InstanceSpec> members) {
-        return settings.around().services().stream()
+        return settings.sidecars().services().stream()
                 .filter(service -> service.check().startsWith("/async"))
                 .filter(service -> members.stream()
-                        .filter(InstanceSpec::mayLead)
+                        .filter(InstanceSpec::mayBePromoted)
                         .anyMatch(primary -> isEmptied(service, members, primary.id())))
                 .map(service ->
                         "the service %s on port %d may have no target, because synchronous standbys fail its check %s (they pass /replica)"
@@ -32,7 +32,7 @@ public final class AsyncServices {
         // Routing does not compare tags, so a standby that stays asynchronous may fail such a check too.
         var asksForTags = service.check().contains("tag_");
         var synchronous = specs.stream()
-                .filter(spec -> spec.mayAcknowledge()
+                .filter(spec -> spec.mayBeSynchronous()
                         && spec.patroni().replicatefrom().orElse(primary).equals(primary))
                 .map(InstanceSpec::id)
                 .toList();

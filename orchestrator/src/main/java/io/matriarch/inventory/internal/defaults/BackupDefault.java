@@ -16,15 +16,15 @@ abstract class BackupDefault implements ChangedDefault {
 
     @Override
     public ClusterSettings appliedTo(ClusterSettings settings, List<InstanceSpec> members) {
-        var around = settings.around();
-        return around.backups()
-                .map(backups -> settings.withPeriphery(around.withBackups(Optional.of(appliedTo(backups)))))
+        var sidecars = settings.sidecars();
+        return sidecars.backups()
+                .map(backups -> settings.withPeriphery(sidecars.withBackups(Optional.of(appliedTo(backups)))))
                 .orElse(settings);
     }
 
     @Override
     public Optional<String> effect(ClusterSettings settings, List<InstanceSpec> members) {
-        return settings.around().backups().flatMap(backups -> effect(backups, members));
+        return settings.sidecars().backups().flatMap(backups -> effect(backups, members));
     }
 
     static BackupSpec withOption(BackupSpec backups, int repository, String name, String value) {

@@ -35,7 +35,7 @@ public final class ChangedDefaults {
                             NamedSetting.POOLER_QUEUES_SESSIONS,
                             "false",
                             "true",
-                            settings -> settings.around()
+                            settings -> settings.sidecars()
                                     .pooler()
                                     .filter(PoolerSpec::hasSessionPools)
                                     .map(
@@ -49,8 +49,8 @@ public final class ChangedDefaults {
                             "false",
                             settings -> Optional.of(
                                             "services without allow refuse the addresses that the access rules refuse for every role")
-                                    .filter(_ -> settings.around().balancer().isPresent()
-                                            && settings.around().services().stream()
+                                    .filter(_ -> settings.sidecars().balancer().isPresent()
+                                            && settings.sidecars().services().stream()
                                                     .anyMatch(service ->
                                                             service.allow().isEmpty())),
                             _ -> Optional.empty())
@@ -95,7 +95,7 @@ public final class ChangedDefaults {
                     "off",
                     settings -> Optional.of(
                                     "a standby that is 30 s behind gets no new connections of the replica service")
-                            .filter(_ -> !settings.around().services().isEmpty()),
+                            .filter(_ -> !settings.sidecars().services().isEmpty()),
                     _ -> Optional.empty()));
 
     public static final List<ChangedDefault> ALL = Stream.concat(
@@ -136,7 +136,7 @@ public final class ChangedDefaults {
     /** The members after an {@code apply}, which keeps those that the inventory does not declare. */
     public static List<InstanceSpec> members(DeclaredCluster cluster, ClusterState state) {
         var kept = state.instances().values().stream()
-                .filter(member -> Declarations.isThere(state)
+                .filter(member -> Declarations.exists(state)
                         && cluster.spec().instance(member.id()).isEmpty())
                 .map(InstanceState::spec);
         return Stream.concat(cluster.spec().instances().stream(), kept).toList();
@@ -152,7 +152,7 @@ public final class ChangedDefaults {
                 .filter(change -> !kept.contains(change.key()) && lacks(change, settings, members))
                 .flatMap(change -> change.effect(change.appliedTo(settings, members), members).stream()
                         .map(effect -> "the default of %s waits for the next `matriarch apply`: %s; %s"
-                                .formatted(change.key(), effect, wayBack(change))))
+                                .formatted(change.key(), effect, optOutHint(change))))
                 .toList();
     }
 
@@ -161,7 +161,7 @@ public final class ChangedDefaults {
         return due(cluster, state)
                 .flatMap(change -> change.effect(cluster.spec().settings(), members(cluster, state)).stream()
                         .map(effect ->
-                                "take the default of %s: %s; %s".formatted(change.key(), effect, wayBack(change))))
+                                "take the default of %s: %s; %s".formatted(change.key(), effect, optOutHint(change))))
                 .toList();
     }
 
@@ -181,13 +181,13 @@ public final class ChangedDefaults {
         return due(cluster, state)
                 .flatMap(change -> harms.apply(change).stream()
                         .map(harm -> "the default of %1$s has changed, and with it %2$s; declare %1$s either way; %3$s"
-                                .formatted(change.key(), harm, wayBack(change))))
+                                .formatted(change.key(), harm, optOutHint(change))))
                 .toList();
     }
 
     private static Stream<ChangedDefault> due(DeclaredCluster cluster, ClusterState state) {
         return ALL.stream()
-                .filter(change -> Declarations.isThere(state)
+                .filter(change -> Declarations.exists(state)
                         && !isDeclared(change, cluster, state)
                         && !change.appliedTo(state.settings(), members(cluster, state))
                                 .equals(state.settings()));
@@ -214,7 +214,7 @@ public final class ChangedDefaults {
                 && !change.appliedTo(settings, members).equals(settings);
     }
 
-    private static String wayBack(ChangedDefault change) {
+    private static String optOutHint(ChangedDefault change) {
         return "`%s: %s` keeps the present behaviour".formatted(change.key(), change.formerValue());
     }
 }

@@ -68,7 +68,7 @@ public final class ClusterDefaults {
         hasData = !isNew
                 && !(hasDefaults
                         && state != null
-                        && Declarations.isThere(state)
+                        && Declarations.exists(state)
                         && state.system().isEmpty());
     }
 
@@ -143,7 +143,7 @@ public final class ClusterDefaults {
                             .orElse(null));
         }
         if (text(primary, KEY).filter("pigsty"::equals).isPresent()) {
-            addPigstys(variables);
+            addPigstyDefaults(variables);
         }
         if (hasDefaults) {
             DefaultVariables.OF_MATRIARCH.forEach(variables::putIfAbsent);
@@ -176,7 +176,7 @@ public final class ClusterDefaults {
                                 volume + "/" + text(primary, "pg_cluster").orElseThrow())));
     }
 
-    private void addPigstys(Map<String, Value> variables) {
+    private void addPigstyDefaults(Map<String, Value> variables) {
         if (primary.get("pg_default_extensions").isPresent()) {
             variables.putIfAbsent(
                     NamedSetting.OPTIONAL_EXTENSIONS.key(),

@@ -40,7 +40,7 @@ final class DefaultDurability implements ChangedDefault {
                 NamedSetting.SYNC_STRICT.key(),
                 Boolean.toString(ZonePolicy.of(settings).sync() == CrossZoneSync.REQUIRE));
         named.putIfAbsent(NamedSetting.FAILOVER_DELAY.key(), settings.rto().toSeconds() / DELAYS_IN_RTO + "s");
-        return settings.withBounds(settings.rto(), 0).withNamed(named);
+        return settings.withRtoAndRpo(settings.rto(), 0).withNamed(named);
     }
 
     /** A standby that is never promoted would slow commits and give no failover. */
@@ -48,12 +48,12 @@ final class DefaultDurability implements ChangedDefault {
         return members.stream()
                 .filter(member -> member.role() == DeclaredRole.PRIMARY)
                 .findFirst()
-                .or(() -> members.stream().filter(InstanceSpec::mayLead).findFirst())
+                .or(() -> members.stream().filter(InstanceSpec::mayBePromoted).findFirst())
                 .map(InstanceSpec::id)
                 .filter(primary -> members.stream()
                         .anyMatch(standby -> !standby.id().equals(primary)
-                                && standby.mayLead()
-                                && standby.mayAcknowledge()
+                                && standby.mayBePromoted()
+                                && standby.mayBeSynchronous()
                                 && standby.patroni()
                                         .replicatefrom()
                                         .orElse(primary)
@@ -64,7 +64,7 @@ final class DefaultDurability implements ChangedDefault {
     /** Quorum mode would raise a declared {@code synchronous_commit} to {@code on}. */
     @Override
     public boolean isOverruledBy(ClusterSettings settings, List<InstanceSpec> members) {
-        return settings.inside()
+        return settings.databaseSettings()
                         .tuning()
                         .filter(tuning -> tuning.kind() == TuningSpec.Kind.CRIT)
                         .isPresent()
@@ -75,7 +75,7 @@ final class DefaultDurability implements ChangedDefault {
     /** The value of each member that can become the primary. */
     private static Stream<String> synchronousCommits(ClusterSettings settings, List<InstanceSpec> members) {
         return members.stream()
-                .filter(InstanceSpec::mayLead)
+                .filter(InstanceSpec::mayBePromoted)
                 .map(member -> member.settingsIn(settings).parameters().entrySet().stream()
                         .filter(parameter -> parameter.getKey().equalsIgnoreCase("synchronous_commit"))
                         .map(parameter -> parameter.getValue().toLowerCase(Locale.ROOT))

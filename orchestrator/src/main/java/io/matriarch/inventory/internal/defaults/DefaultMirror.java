@@ -38,7 +38,7 @@ final class DefaultMirror extends BackupDefault {
     Optional<String> effect(BackupSpec backups, List<InstanceSpec> members) {
         return BackrestOptions.mirrored(backups)
                 .filter(_ -> members.stream()
-                                .filter(member -> member.role().mayLead())
+                                .filter(member -> member.role().mayBePromoted())
                                 .count()
                         > 1)
                 .map(

@@ -22,11 +22,11 @@ final class DefaultPooling implements ChangedDefault {
 
     @Override
     public ClusterSettings appliedTo(ClusterSettings settings, List<InstanceSpec> members) {
-        var around = settings.around();
-        return around.pooler()
+        var sidecars = settings.sidecars();
+        return sidecars.pooler()
                 .filter(pooler -> pooler.mode() == PoolMode.TRANSACTION)
                 .map(pooler ->
-                        settings.withPeriphery(around.withPooler(Optional.of(pooler.withMode(PoolMode.SESSION)))))
+                        settings.withPeriphery(sidecars.withPooler(Optional.of(pooler.withMode(PoolMode.SESSION)))))
                 .orElse(settings);
     }
 

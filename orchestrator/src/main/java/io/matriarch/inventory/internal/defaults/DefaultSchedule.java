@@ -51,7 +51,7 @@ final class DefaultSchedule extends BackupDefault {
 
     @Override
     public Optional<String> harm(ClusterSettings settings, List<InstanceSpec> members) {
-        return settings.around()
+        return settings.sidecars()
                 .backups()
                 .filter(BackrestOptions::expires)
                 .filter(backups -> IntStream.rangeClosed(1, backups.repositories())

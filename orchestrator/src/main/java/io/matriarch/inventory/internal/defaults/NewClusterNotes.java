@@ -14,11 +14,11 @@ public final class NewClusterNotes {
 
     public static List<String> of(ClusterSettings settings) {
         var notes = new ArrayList<String>();
-        var inside = settings.inside();
+        var inside = settings.databaseSettings();
         if (inside.origin().isEmpty() && inside.upstream().isEmpty()) {
             notes.add(locale(settings));
         }
-        settings.around().pooler().ifPresent(pooler -> notes.addAll(pooling(settings, pooler)));
+        settings.sidecars().pooler().ifPresent(pooler -> notes.addAll(pooling(settings, pooler)));
         if (new DefaultParameters(settings).arePigstys()
                 && !settings.parameters().containsKey("log_statement")) {
             notes.add("pg_defaults: pigsty logs DDL, and with it the passwords of CREATE ROLE and ALTER ROLE");
@@ -56,7 +56,7 @@ public final class NewClusterNotes {
     }
 
     private static String ports(ClusterSettings settings, int destination) {
-        return settings.around().services().stream()
+        return settings.sidecars().services().stream()
                 .filter(service -> service.destinationPort() == destination)
                 .map(service -> Integer.toString(service.port()))
                 .collect(Collectors.joining(" or "));

@@ -162,7 +162,7 @@ public final class TagReader {
                 nosync || nostream,
                 clonefrom && !nostream,
                 replicatefrom(member, members, cluster),
-                priority.filter(value -> value > PatroniTags.USUAL_PRIORITY || (value == 0 && !nofailover)),
+                priority.filter(value -> value > PatroniTags.DEFAULT_PRIORITY || (value == 0 && !nofailover)),
                 Optional.of(others).filter(some -> !some.isEmpty()).map(Collections::unmodifiableSortedMap),
                 Optional.of(typed));
     }
@@ -221,7 +221,7 @@ public final class TagReader {
         if (members.stream().anyMatch(TagReader::isOfAStandbyCluster)) {
             return Optional.of("a standby cluster archives no WAL");
         }
-        if (cluster.around()
+        if (cluster.sidecars()
                 .backups()
                 .filter(backups -> backups.directory().isPresent() || backups.isRemote(1) || backups.isRemote(2))
                 .isEmpty()) {
@@ -244,13 +244,13 @@ public final class TagReader {
 
     private Optional<InstanceId> replicatefrom(Identity member, List<Identity> members, ClusterSettings cluster) {
         var tag = tag(member, "replicatefrom");
-        var relay = tag.flatMap(value -> reader.text(value, MEMBER_RULE)
-                        .flatMap(name -> called(name, members).or(() -> reader.refuse(value, MEMBER_RULE)))
-                        .flatMap(id -> relay(value, member, id, members)))
+        var cascadeUpstream = tag.flatMap(value -> reader.text(value, MEMBER_RULE)
+                        .flatMap(name -> memberNamed(name, members).or(() -> reader.refuse(value, MEMBER_RULE)))
+                        .flatMap(id -> cascadeUpstream(value, member, id, members)))
                 .or(() -> upstream(member, members));
-        if (relay.isPresent()
+        if (cascadeUpstream.isPresent()
                 && members.stream()
-                        .filter(other -> other.id().equals(relay) || other.id().equals(member.id()))
+                        .filter(other -> other.id().equals(cascadeUpstream) || other.id().equals(member.id()))
                         .anyMatch(other -> isNostream(other, members, cluster))) {
             noEffect(
                     tag.or(() -> upstreamOf(member)).orElseThrow(),
@@ -258,11 +258,11 @@ public final class TagReader {
                     "the instance or its upstream is tagged nostream");
             return Optional.empty();
         }
-        return relay;
+        return cascadeUpstream;
     }
 
     /** The member with that {@code patroni_name}, or else with that id. */
-    private static Optional<InstanceId> called(String name, List<Identity> members) {
+    private static Optional<InstanceId> memberNamed(String name, List<Identity> members) {
         return members.stream()
                 .filter(member -> member.host()
                         .get("patroni_name")
@@ -283,8 +283,8 @@ public final class TagReader {
     /** A custom tag. A misspelling of a known tag is refused. */
     private Optional<String> other(String name, Value value) {
         var plain = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
-        var slip = TAGS.stream().anyMatch(tag -> tag.replace("_", "").equals(plain));
-        if (slip || !TAG.matcher(name).matches()) {
+        var misspelt = TAGS.stream().anyMatch(tag -> tag.replace("_", "").equals(plain));
+        if (misspelt || !TAG.matcher(name).matches()) {
             return reader.refuse(value, TAG_RULE);
         }
         reader.findings()
@@ -341,7 +341,7 @@ public final class TagReader {
                         .isEmpty())
                 .flatMap(value -> Identity.address(value, reader, UpstreamReader.RULE)
                         .flatMap(address -> at(address, members).or(() -> reader.refuse(value, UpstreamReader.RULE)))
-                        .flatMap(name -> relay(value, member, name, members)));
+                        .flatMap(name -> cascadeUpstream(value, member, name, members)));
     }
 
     /** What {@code pg_upstream} says, unless it is empty. */
@@ -359,7 +359,7 @@ public final class TagReader {
                 .findFirst();
     }
 
-    private Optional<InstanceId> relay(Value value, Identity member, InstanceId name, List<Identity> members) {
+    private Optional<InstanceId> cascadeUpstream(Value value, Identity member, InstanceId name, List<Identity> members) {
         var passed = new ArrayList<>(member.id().stream().toList());
         for (var next = Optional.of(name); next.isPresent(); ) {
             var current = next.get();
@@ -385,7 +385,7 @@ public final class TagReader {
     private Optional<InstanceId> named(Identity member, List<Identity> members) {
         var byName = tag(member, "replicatefrom").flatMap(TagReader::written);
         if (byName.isPresent()) {
-            return called(byName.get(), members);
+            return memberNamed(byName.get(), members);
         }
         var byAddress = member.host().get("pg_upstream").flatMap(Value::text).flatMap(reader.addresses()::find);
         return members.stream()

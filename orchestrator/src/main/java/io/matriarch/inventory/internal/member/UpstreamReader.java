@@ -37,11 +37,11 @@ public final class UpstreamReader {
     /**
      * The upstream, if this is a standby cluster.
      *
-     * @param usualPort the port for an address that has none
+     * @param defaultPort the port for an address that has none
      */
-    public Optional<UpstreamSpec> read(Identity primary, List<Identity> members, int usualPort) {
+    public Optional<UpstreamSpec> read(Identity primary, List<Identity> members, int defaultPort) {
         var upstream = TagReader.upstreamOf(primary)
-                .flatMap(value -> reader.named(value, RULE, text -> parse(value, text, usualPort))
+                .flatMap(value -> reader.named(value, RULE, text -> parse(value, text, defaultPort))
                         .filter(from -> isOutside(from, members))
                         .or(() -> reader.refuse(value, RULE)))
                 .map(from -> new UpstreamSpec(
@@ -54,10 +54,10 @@ public final class UpstreamReader {
         return upstream;
     }
 
-    private UpstreamSpec parse(Value at, String text, int usualPort) {
+    private UpstreamSpec parse(Value at, String text, int defaultPort) {
         var parts = WITH_PORT.matcher(text);
         var host = reader.addresses().resolved(at, parts.matches() ? parts.group(1) : text, RULE);
-        return new UpstreamSpec(new NodeAddress(host), parts.matches() ? Integer.parseInt(parts.group(2)) : usualPort);
+        return new UpstreamSpec(new NodeAddress(host), parts.matches() ? Integer.parseInt(parts.group(2)) : defaultPort);
     }
 
     private static boolean isOutside(UpstreamSpec upstream, List<Identity> members) {
@@ -76,7 +76,7 @@ public final class UpstreamReader {
         clusters.values().stream()
                 .map(DeclaredCluster::spec)
                 .forEach(standby -> standby.settings()
-                        .inside()
+                        .databaseSettings()
                         .upstream()
                         .flatMap(upstream -> owner(upstream, clusters))
                         .ifPresent(owner -> {
@@ -88,9 +88,9 @@ public final class UpstreamReader {
 
     /** A standby cluster gets its roles from its upstream. */
     private static DeclaredCluster streamingAs(ClusterSpec owner, DeclaredCluster copy) {
-        var role = owner.settings().inside().replicationRole();
+        var role = owner.settings().databaseSettings().replicationRole();
         var settings = copy.spec().settings();
-        return Declarations.with(copy, settings.withInterior(settings.inside().streamingAs(role)));
+        return Declarations.with(copy, settings.withInterior(settings.databaseSettings().withReplicationRole(role)));
     }
 
     public static Optional<ClusterSpec> owner(UpstreamSpec upstream, SortedMap<ClusterName, DeclaredCluster> clusters) {
@@ -102,7 +102,7 @@ public final class UpstreamReader {
     }
 
     private static DeclaredCluster admitting(DeclaredCluster cluster, ClusterSpec standby) {
-        var inside = cluster.spec().settings().inside();
+        var inside = cluster.spec().settings().databaseSettings();
         var access = inside.access().orElse(AccessSpec.NONE);
         var rule = new AccessRule(
                 "standby cluster " + standby.name(),

@@ -36,7 +36,7 @@ public final class ZoneReader {
         if (policy.sync() != CrossZoneSync.OFF) {
             obstacleToSync(settings, instances).ifPresent(rule -> refuse(primary, NamedSetting.CROSS_ZONE_SYNC, rule));
         }
-        var promotable = zones(instances.stream().filter(InstanceSpec::mayLead));
+        var promotable = zones(instances.stream().filter(InstanceSpec::mayBePromoted));
         if (policy.preferred().filter(zone -> !promotable.contains(zone)).isPresent()) {
             refuse(
                     primary,
@@ -57,7 +57,7 @@ public final class ZoneReader {
             return Optional.of(
                     "requires a zone on every host of the cluster; it is missing on " + String.join(", ", unplaced));
         }
-        var usable = zones(instances.stream().filter(instance -> instance.mayLead() && instance.mayAcknowledge()));
+        var usable = zones(instances.stream().filter(instance -> instance.mayBePromoted() && instance.mayBeSynchronous()));
         return usable.size() >= 2
                 ? Optional.empty()
                 : Optional.of(

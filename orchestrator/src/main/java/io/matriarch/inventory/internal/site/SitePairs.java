@@ -42,14 +42,14 @@ public final class SitePairs {
         for (var name : clusters.keySet()) {
             pairs.named(name).ifPresent(peer -> pairs.joinNamed(name, peer));
             pairs.settings(name)
-                    .inside()
+                    .databaseSettings()
                     .upstream()
                     .filter(upstream -> upstream.delay().isEmpty()
                             && pairs.settings(name)
                                     .declared(NamedSetting.UPSTREAM_SLOT)
                                     .isEmpty())
                     .flatMap(upstream -> UpstreamReader.owner(upstream, clusters))
-                    .filter(owner -> owner.settings().inside().upstream().isEmpty())
+                    .filter(owner -> owner.settings().databaseSettings().upstream().isEmpty())
                     .ifPresent(owner -> standbys.computeIfAbsent(owner.name(), _ -> new ArrayList<>())
                             .add(name));
         }
@@ -149,7 +149,7 @@ public final class SitePairs {
                     SitePair.inForce(state, withUnmentionedPeer(declared.spec().settings(), state, inventory, current));
             clusters.put(name, Declarations.with(declared, settings));
             SitePair.of(state.settings())
-                    .filter(_ -> Declarations.isThere(state)
+                    .filter(_ -> Declarations.exists(state)
                             && !SitePair.isIn(declared.spec().settings()))
                     .ifPresent(pair -> notices.add(new InventoryNotice(
                             InventoryNotice.Kind.ADJUSTED,
@@ -159,8 +159,8 @@ public final class SitePairs {
                                             ? "%s stays paired with %s; pg_site_peer: none ends the pair"
                                             : "%s leaves its pair with %s; from now on neither site is fenced when the other is promoted")
                                     .formatted(name, pair.peer()))));
-            if (settings.inside().upstream().isPresent()
-                    != declared.spec().settings().inside().upstream().isPresent()) {
+            if (settings.databaseSettings().upstream().isPresent()
+                    != declared.spec().settings().databaseSettings().upstream().isPresent()) {
                 notices.add(new InventoryNotice(
                         InventoryNotice.Kind.ADJUSTED,
                         name + ".pg_upstream",
@@ -169,7 +169,7 @@ public final class SitePairs {
                                 .formatted(name, SiteRecord.of(settings).role().word())));
             }
             if (SitePair.of(settings).filter(pair -> pair.peer().equals(name)).isPresent()
-                    && settings.around().backups().isPresent()) {
+                    && settings.sidecars().backups().isPresent()) {
                 notices.add(new InventoryNotice(
                         InventoryNotice.Kind.ADJUSTED,
                         name + ".pg_site_peer",
@@ -178,7 +178,7 @@ public final class SitePairs {
             }
             SitePair.of(settings)
                     .filter(pair -> pair.forwards()
-                            && settings.inside().upstream().isPresent()
+                            && settings.databaseSettings().upstream().isPresent()
                             && !SitePair.isIn(state.settings()))
                     .ifPresent(pair -> notices.add(new InventoryNotice(
                             InventoryNotice.Kind.ADJUSTED,
@@ -194,7 +194,7 @@ public final class SitePairs {
     private static ClusterSettings withUnmentionedPeer(
             ClusterSettings declared, ClusterState state, Inventory inventory, Map<ClusterName, ClusterState> current) {
         var pair = SitePair.of(state.settings());
-        if (pair.isEmpty() || !Declarations.isThere(state) || SitePair.isIn(declared) || leaves(state, declared)) {
+        if (pair.isEmpty() || !Declarations.exists(state) || SitePair.isIn(declared) || leaves(state, declared)) {
             return declared;
         }
         var peer = Optional.ofNullable(current.get(pair.get().peer()));
@@ -217,7 +217,7 @@ public final class SitePairs {
         return declared.declared(NamedSetting.SITE_PEER).equals(Optional.of(SitePair.NONE))
                 || (state.isStandby()
                         && SiteRecord.of(state.settings()).generation() == 0
-                        && declared.inside().upstream().isEmpty());
+                        && declared.databaseSettings().upstream().isEmpty());
     }
 
     /** What would leave two writable sites, or a standby site without its primary. */
@@ -229,11 +229,11 @@ public final class SitePairs {
         var name = declared.name();
         var peer = pair.get().peer();
         var state = current.getOrDefault(name, ClusterState.unknown(name));
-        var isWritable = declared.settings().inside().upstream().isEmpty();
-        if (!Declarations.isThere(state)) {
+        var isWritable = declared.settings().databaseSettings().upstream().isEmpty();
+        if (!Declarations.exists(state)) {
             return Optional.ofNullable(current.get(peer))
                     .filter(other -> isWritable
-                            && Declarations.isThere(other)
+                            && Declarations.exists(other)
                             && SiteRecord.of(other.settings()).supersedes(0))
                     .map(_ ->
                             "%s is the writable site, so a new cluster at this site needs pg_upstream".formatted(peer));

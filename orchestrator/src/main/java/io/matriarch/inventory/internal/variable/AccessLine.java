@@ -47,7 +47,7 @@ public final class AccessLine {
         var network = local ? Optional.<String>empty() : Optional.of(words.get(3) + (masked ? " " + words.get(4) : ""));
         var method = words.subList(Math.min(words.size(), local ? 3 : masked ? 5 : 4), words.size());
         var line = new Line(type, words.get(1), words.get(2), network, String.join(" ", method));
-        return isUnderstood(line, method) && (masked || network.stream().allMatch(AccessLine::isNetwork))
+        return isValid(line, method) && (masked || network.stream().allMatch(AccessLine::isNetwork))
                 ? Optional.of(line)
                 : Optional.empty();
     }
@@ -68,12 +68,12 @@ public final class AccessLine {
         return NAMES.matcher(text).matches();
     }
 
-    private static boolean isUnderstood(Line line, List<String> method) {
+    private static boolean isValid(Line line, List<String> method) {
         return areNames(line.databases())
                 && areNames(line.users())
                 && !method.isEmpty()
                 && isMethodOf(line.type(), method.getFirst())
-                && (!method.getFirst().equals("ldap") || LdapOptions.areWhole(method.subList(1, method.size())))
+                && (!method.getFirst().equals("ldap") || LdapOptions.areValid(method.subList(1, method.size())))
                 && method.stream().skip(1).allMatch(option -> isOptionOf(line.type(), method.getFirst(), option));
     }
 

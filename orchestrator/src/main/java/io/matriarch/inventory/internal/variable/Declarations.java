@@ -24,7 +24,7 @@ public final class Declarations {
         return declared.withSpec(new ClusterSpec(declared.spec().name(), declared.spec().settings(), instances));
     }
 
-    public static boolean isThere(ClusterState state) {
+    public static boolean exists(ClusterState state) {
         return switch (state.lifecycle()) {
             case MANAGED, LEAVING -> true;
             case UNKNOWN, REMOVED -> false;
@@ -33,7 +33,7 @@ public final class Declarations {
 
     /** Whether the cluster exists, or was removed or released without deleting its data. */
     public static boolean mayHaveData(ClusterState state) {
-        return isThere(state)
+        return exists(state)
                 || (state.lifecycle() == Lifecycle.REMOVED
                         && state.removal()
                                 .filter(removal -> removal.deleteData())

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 /** Collects the errors and notices of one inventory. A value that many hosts inherit is reported once. */
 public final class Findings {
 
-    private static final int MOST_ERRORS = 1_000;
-    private static final int MOST_NOTICES = 1_000;
+    private static final int MAX_ERRORS = 1_000;
+    private static final int MAX_NOTICES = 1_000;
     private static final int LONGEST_VALUE = 80;
     private static final Pattern SECRET =
             Pattern.compile("(password|passwd|passphrase|secret|token|credential|access_key|_pass$|_key$)");
@@ -46,14 +46,14 @@ public final class Findings {
 
     /** Reports an invalid value. Only the first error of each value is kept. */
     public void error(Value value, String rule) {
-        if (faulty.size() <= MOST_ERRORS && faulty.add(value.path())) {
+        if (faulty.size() <= MAX_ERRORS && faulty.add(value.path())) {
             error(value.path(), value.line(), shown(value), rule);
         }
     }
 
     /** Something is missing, or several places contradict one another. */
     public void error(String path, int line, String value, String rule) {
-        if (errors.size() < MOST_ERRORS) {
+        if (errors.size() < MAX_ERRORS) {
             errors.add(new InventoryError(file, path, line, value, rule));
         } else {
             full = true;
@@ -62,7 +62,7 @@ public final class Findings {
 
     /** Reports that a value was reinterpreted or overridden. */
     public void adjusted(Value value, String sentence) {
-        if (notices.size() < MOST_NOTICES) {
+        if (notices.size() < MAX_NOTICES) {
             notices.add(new InventoryNotice(Kind.ADJUSTED, value.path(), value.line(), sentence));
         }
     }
@@ -73,7 +73,7 @@ public final class Findings {
     }
 
     private void key(String key, Value value, Supplier<InventoryNotice> notice) {
-        if (keys.size() < MOST_NOTICES || keys.containsKey(key)) {
+        if (keys.size() < MAX_NOTICES || keys.containsKey(key)) {
             keys.computeIfAbsent(key, _ -> new KeyNotice(notice.get(), new LinkedHashSet<>()))
                     .places()
                     .add(value.place());
@@ -97,8 +97,8 @@ public final class Findings {
     /** Whether these two have not been compared yet. Many hosts may inherit both, and they may be large. */
     boolean isFirstComparison(Value one, Value other) {
         var pair = List.of(one, other);
-        return notices.size() < MOST_NOTICES
-                && (compared.size() < MOST_NOTICES ? compared.add(pair) : !compared.contains(pair));
+        return notices.size() < MAX_NOTICES
+                && (compared.size() < MAX_NOTICES ? compared.add(pair) : !compared.contains(pair));
     }
 
     public boolean anyErrors() {
@@ -110,7 +110,7 @@ public final class Findings {
         sorted.sort(Comparator.comparingInt(InventoryError::line));
         if (full) {
             sorted.add(new InventoryError(
-                    file, "", 0, "", "too many errors; only the first %d are shown".formatted(MOST_ERRORS)));
+                    file, "", 0, "", "too many errors; only the first %d are shown".formatted(MAX_ERRORS)));
         }
         return List.copyOf(sorted);
     }

@@ -25,7 +25,7 @@ import java.util.TreeSet;
  */
 public final class GroupGraph {
 
-    static final int DEEPEST = 50;
+    static final int MAX_DEPTH = 50;
 
     private final Map<String, Group> groups;
     private final Map<String, TreeSet<String>> parents = new LinkedHashMap<>();
@@ -52,16 +52,16 @@ public final class GroupGraph {
             if (depth == null) {
                 findings.error(
                         group.path(), 0, group.name(), "circular group nesting: a group must not contain itself");
-            } else if (depth > DEEPEST) {
+            } else if (depth > MAX_DEPTH) {
                 findings.error(
                         group.path(),
                         0,
                         group.name(),
-                        "groups must not be nested more than %d deep".formatted(DEEPEST));
+                        "groups must not be nested more than %d deep".formatted(MAX_DEPTH));
             }
         }
         var whole = graph.depths.size() == groups.size()
-                && graph.depths.values().stream().allMatch(depth -> depth <= DEEPEST);
+                && graph.depths.values().stream().allMatch(depth -> depth <= MAX_DEPTH);
         return whole ? Optional.of(graph) : Optional.empty();
     }
 
@@ -71,7 +71,7 @@ public final class GroupGraph {
      */
     private void measure() {
         var waiting = new TreeMap<String, Integer>();
-        parents.forEach((child, around) -> waiting.put(child, around.size()));
+        parents.forEach((child, parentNames) -> waiting.put(child, parentNames.size()));
         var ready = new ArrayDeque<String>(List.of(Group.ALL));
         depths.put(Group.ALL, 0);
         while (!ready.isEmpty()) {
@@ -143,7 +143,7 @@ public final class GroupGraph {
     }
 
     /** Whether two groups have the same depth, so that only their names decide the precedence. */
-    boolean areRivals(String a, String b) {
+    boolean haveSameDepth(String a, String b) {
         return !a.equals(b) && depth(a) == depth(b);
     }
 

@@ -3,7 +3,7 @@ package io.matriarch.inventory.internal.variable;
 import io.matriarch.inventory.internal.variable.Group.Membership;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.inventory.yaml.YamlNode.Mapping;
-import io.matriarch.text.NearMiss;
+import io.matriarch.text.SpellingSuggestion;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ public final class GroupReader {
                         case "hosts" -> readHosts(group, at);
                         case "vars" -> group.variables().putAll(variables(at));
                         case "children" -> readChildren(group, at);
-                        default -> reader.findings().error(at, PARTS_RULE + NearMiss.question(part, PARTS));
+                        default -> reader.findings().error(at, PARTS_RULE + SpellingSuggestion.question(part, PARTS));
                     }
                 }));
     }

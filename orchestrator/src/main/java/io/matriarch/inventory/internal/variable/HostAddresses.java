@@ -13,7 +13,7 @@ import io.matriarch.protocol.spec.HostLine;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PoolerSpec;
 import io.matriarch.protocol.spec.UpstreamSpec;
-import io.matriarch.protocol.spec.VirtualAddressSpec;
+import io.matriarch.protocol.spec.VirtualIpSpec;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Collections;
@@ -35,7 +35,7 @@ public final class HostAddresses {
 
     private final Findings findings;
     private final Map<String, List<String>> answers;
-    private final SortedSet<String> unasked = new TreeSet<>();
+    private final SortedSet<String> unresolved = new TreeSet<>();
     private final Map<String, String> ansibleHosts = new TreeMap<>();
     private final Map<ClusterName, ClusterState> current = new TreeMap<>();
     private final Map<String, List<NodeAddress>> recorded = new TreeMap<>();
@@ -60,7 +60,7 @@ public final class HostAddresses {
                     .ifPresent(target -> ansibleHosts.put(lower(host.host()), lower(target)));
         }
         for (var state : clusters) {
-            if (Declarations.isThere(state) && declared.contains(state.name().value())) {
+            if (Declarations.exists(state) && declared.contains(state.name().value())) {
                 current.put(state.name(), state);
                 recorded.putAll(HostNames.of(state.settings()).addresses());
                 state.instances().values().stream()
@@ -71,8 +71,8 @@ public final class HostAddresses {
         }
     }
 
-    public SortedSet<String> unasked() {
-        return unasked;
+    public SortedSet<String> unresolved() {
+        return unresolved;
     }
 
     /** The address of a name. Any other text is returned unchanged, and so is a name without one address, after an error. */
@@ -138,7 +138,7 @@ public final class HostAddresses {
             return literal(target).stream().toList();
         }
         if (!answers.containsKey(target)) {
-            unasked.add(target);
+            unresolved.add(target);
         }
         return HostLookup.usable(target, answers.getOrDefault(target, List.of())).stream()
                 .map(address -> spellings.getOrDefault(address.value(), address))
@@ -183,14 +183,14 @@ public final class HostAddresses {
     }
 
     private static Stream<String> addressesIn(ClusterSettings settings) {
-        var around = settings.around();
+        var sidecars = settings.sidecars();
         var single = Stream.of(
-                        settings.inside().upstream().map(UpstreamSpec::address),
-                        around.virtualAddress().map(VirtualAddressSpec::address),
-                        around.dns().flatMap(DnsSpec::fixed))
+                        settings.databaseSettings().upstream().map(UpstreamSpec::address),
+                        sidecars.virtualAddress().map(VirtualIpSpec::address),
+                        sidecars.dns().flatMap(DnsSpec::fixed))
                 .flatMap(Optional::stream)
                 .map(NodeAddress::value);
-        var rules = Stream.of(settings.inside().access(), around.pooler().flatMap(PoolerSpec::access))
+        var rules = Stream.of(settings.databaseSettings().access(), sidecars.pooler().flatMap(PoolerSpec::access))
                 .flatMap(Optional::stream)
                 .flatMap(access -> access.rules().stream())
                 .flatMap(rule -> rule.lines().stream())
@@ -203,8 +203,8 @@ public final class HostAddresses {
                         rules,
                         settings.value(NamedSetting.SITE_HOSTS).orElse(List.of()).stream(),
                         etcd,
-                        around.services().stream().flatMap(service -> service.address().stream()),
-                        around.listen().stream().flatMap(listen -> listen.addresses().stream()))
+                        sidecars.services().stream().flatMap(service -> service.address().stream()),
+                        sidecars.listen().stream().flatMap(listen -> listen.addresses().stream()))
                 .flatMap(some -> some);
     }
 

@@ -68,15 +68,15 @@ public record HostVariables(
     /** Merges the inherited variables, with a notice where only the order of groups decides. */
     static HostVariables of(String host, List<Membership> memberships, GroupGraph graph, Findings findings) {
         var variables = new TreeMap<String, Value>();
-        var givers = new LinkedHashMap<String, String>();
+        var sourceGroups = new LinkedHashMap<String, String>();
         for (var group : graph.groupsOf(memberships)) {
             findings.budget().inherit(group.variables().size());
             group.variables().forEach((name, value) -> {
                 var before = variables.put(name, value);
-                requireFew(host, variables);
-                var giver = givers.put(name, group.name());
-                if (before != null && giver != null && graph.areRivals(giver, group.name())) {
-                    sayPreference(name, value, before, findings);
+                checkVariableLimit(host, variables);
+                var sourceGroup = sourceGroups.put(name, group.name());
+                if (before != null && sourceGroup != null && graph.haveSameDepth(sourceGroup, group.name())) {
+                    noticePrecedence(name, value, before, findings);
                 }
             });
         }
@@ -84,28 +84,28 @@ public record HostVariables(
         for (var membership : memberships) {
             membership.variables().forEach((name, value) -> {
                 var before = own.put(name, value);
-                requireFew(host, own);
+                checkVariableLimit(host, own);
                 if (before != null) {
-                    sayPreference(name, value, before, findings);
+                    noticePrecedence(name, value, before, findings);
                 }
             });
         }
         var shadowed = new TreeMap<>(variables);
         shadowed.keySet().retainAll(own.keySet());
         variables.putAll(own);
-        requireFew(host, variables);
+        checkVariableLimit(host, variables);
         return new HostVariables(host, memberships, variables, shadowed);
     }
 
-    private static void requireFew(String host, Map<String, Value> variables) {
+    private static void checkVariableLimit(String host, Map<String, Value> variables) {
         if (variables.size() > MOST_OF_ONE_HOST) {
             throw new ReadingBudget.Exceeded(
                     "a host may have at most %d variables; %s has more".formatted(MOST_OF_ONE_HOST, host));
         }
     }
 
-    private static void sayPreference(String name, Value taken, Value left, Findings findings) {
-        if (KnownKeys.isActedOn(name) && findings.isFirstComparison(taken, left) && !taken.sameAs(left)) {
+    private static void noticePrecedence(String name, Value taken, Value left, Findings findings) {
+        if (KnownKeys.isSupported(name) && findings.isFirstComparison(taken, left) && !taken.sameAs(left)) {
             findings.adjusted(taken, "%s is also set at %s; this value takes precedence".formatted(name, left.path()));
         }
     }

@@ -28,7 +28,7 @@ public record Identity(
     private static final String ROLE_RULE = "pg_role must be one of primary, replica, offline, delayed";
 
     /** Whether the host is meant to run PostgreSQL. */
-    public static boolean isClaimedBy(HostVariables host) {
+    public static boolean isPostgresHost(HostVariables host) {
         return host.get("pg_cluster").isPresent()
                 || host.get("pg_seq").isPresent()
                 || host.get("pg_role").isPresent();

@@ -19,7 +19,7 @@ import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BalancerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DnsSpec;
-import io.matriarch.protocol.spec.Farewell;
+import io.matriarch.protocol.spec.PendingDrop;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.LogsSpec;
 import io.matriarch.protocol.spec.MetricsSpec;
@@ -122,7 +122,7 @@ public final class InventoryKeys {
             DEFAULTS.locale());
     public static final Scalar<Boolean> HAPROXY = declare(
             key("haproxy_enabled", CLUSTER, true, "Run HAProxy on every host.")
-                    .shownAs(settings -> settings.around().balancer().isPresent()),
+                    .shownAs(settings -> settings.sidecars().balancer().isPresent()),
             TypedReader::bool,
             true);
     public static final Scalar<Integer> HAPROXY_PORT = declare(
@@ -131,17 +131,17 @@ public final class InventoryKeys {
                             CLUSTER,
                             BalancerSpec.DEFAULT_STATS_PORT,
                             "Port of HAProxy's statistics and metrics.")
-                    .shownAs(settings -> settings.around().balancer().map(BalancerSpec::statsPort)),
+                    .shownAs(settings -> settings.sidecars().balancer().map(BalancerSpec::statsPort)),
             TypedReader::port,
             BalancerSpec.DEFAULT_STATS_PORT);
     public static final Scalar<Boolean> POOLER = declare(
             key("pgbouncer_enabled", CLUSTER, true, "Run PgBouncer on every host.")
-                    .shownAs(settings -> settings.around().pooler().isPresent()),
+                    .shownAs(settings -> settings.sidecars().pooler().isPresent()),
             TypedReader::bool,
             true);
     public static final Scalar<Integer> POOLER_PORT = declare(
             key("pgbouncer_port", CLUSTER, PoolerSpec.DEFAULT_PORT, "PgBouncer's port; it also uses the next one.")
-                    .shownAs(settings -> settings.around().pooler().map(PoolerSpec::port)),
+                    .shownAs(settings -> settings.sidecars().pooler().map(PoolerSpec::port)),
             ValueParsers::poolerPort,
             PoolerSpec.DEFAULT_PORT);
     public static final Scalar<PoolMode> POOL_MODE = declare(
@@ -150,7 +150,7 @@ public final class InventoryKeys {
                             CLUSTER,
                             "session",
                             "`session`, `transaction` or `statement`; `transaction` with `pg_defaults: pigsty`.")
-                    .shownAs(settings -> settings.around().pooler().map(pooler -> lower(pooler.mode()))),
+                    .shownAs(settings -> settings.sidecars().pooler().map(pooler -> lower(pooler.mode()))),
             PoolFields::mode,
             PoolMode.TRANSACTION);
     public static final Scalar<Boolean> AUTH_QUERY = declare(
@@ -221,16 +221,16 @@ public final class InventoryKeys {
         declare(key(EtcdSecrets.PASSWORD, HOST, "", "Password of `pg_etcd_username`; read on the primary."));
         declare(key("patroni_tags", HOST, "", "Patroni's tags, such as `nofailover`."));
         declare(key("pg_upstream", HOST, "", "Server to stream from; on the primary it makes a standby cluster.")
-                .shownAs(settings -> settings.inside().upstream()));
+                .shownAs(settings -> settings.databaseSettings().upstream()));
         declare(key("pg_delay", HOST, "", "Apply delay; 1h for the role `delayed`.")
-                .shownAs(settings -> settings.inside()
+                .shownAs(settings -> settings.databaseSettings()
                         .upstream()
                         .flatMap(UpstreamSpec::delay)
                         .map(InstanceTags::words)));
         declare(key("etcd_port", HOST, 2379, "Client port of a host in the group `etcd`."));
         declare(key("etcd_peer_port", HOST, 2380, "Peer port of a host in the group `etcd`; used by `prepare`."));
         declare(key("dns_records", HOST, "", "Additional DNS records.")
-                .shownAs(settings -> settings.around().names()));
+                .shownAs(settings -> settings.sidecars().names()));
         declare(key(
                 "pg_dbsu_password",
                 HOST,
@@ -259,47 +259,47 @@ public final class InventoryKeys {
                         SAME_ON_ALL_HOSTS,
                         "replicator",
                         "Role for replication, clones and rewinds.")
-                .shownAs(settings -> settings.inside().replicationRole().value())
+                .shownAs(settings -> settings.databaseSettings().replicationRole().value())
                 .fixedAtBuild());
         declare(key(
                         "pg_conf",
                         CLUSTER,
                         "oltp.yml",
                         "Tuning template: `oltp.yml`, `olap.yml`, `tiny.yml`, or `crit.yml`, which implies quorum mode.")
-                .shownAs(settings -> settings.inside().tuning().map(tuning -> TuningReader.template(tuning.kind())))
-                .comparedBy(settings -> settings.inside().tuning().map(TuningSpec::kind)));
+                .shownAs(settings -> settings.databaseSettings().tuning().map(tuning -> TuningReader.template(tuning.kind())))
+                .comparedBy(settings -> settings.databaseSettings().tuning().map(TuningSpec::kind)));
         declare(key(
                         "pg_shared_buffer_ratio",
                         CLUSTER,
-                        TuningSpec.USUAL.bufferShare(),
+                        TuningSpec.DEFAULT.bufferShare(),
                         "Share of memory for `shared_buffers`.")
-                .shownAs(settings -> settings.inside().tuning().map(TuningSpec::bufferShare))
-                .comparedBy(settings -> settings.inside().tuning().map(TuningSpec::bufferShare)));
+                .shownAs(settings -> settings.databaseSettings().tuning().map(TuningSpec::bufferShare))
+                .comparedBy(settings -> settings.databaseSettings().tuning().map(TuningSpec::bufferShare)));
         declare(key("pg_parameters", CLUSTER_OR_HOST, "", "Settings for postgresql.conf."));
         declare(key("pg_max_conn", CLUSTER_OR_HOST, "auto", "`max_connections`."));
         declare(key("pg_libs", CLUSTER_OR_HOST, "", "`shared_preload_libraries`."));
         declare(key("pg_listen", CLUSTER, "${ip}", "Addresses that PostgreSQL and PgBouncer listen on.")
-                .shownAs(settings -> settings.around().listen())
-                .comparedBy(settings -> settings.around().listen()));
+                .shownAs(settings -> settings.sidecars().listen())
+                .comparedBy(settings -> settings.sidecars().listen()));
         declare(key("pg_extensions", CLUSTER, "", "Extensions whose packages are installed.")
-                .shownAs(settings -> settings.around().extensions()));
+                .shownAs(settings -> settings.sidecars().extensions()));
         declare(key("pg_pitr", CLUSTER, "", "Create the cluster from another cluster's backup.")
-                .comparedBy(settings -> settings.inside().origin())
-                .shownAs(settings -> "workers: " + settings.inside().runsWorkers()));
+                .comparedBy(settings -> settings.databaseSettings().origin())
+                .shownAs(settings -> "workers: " + settings.databaseSettings().runsWorkers()));
     }
 
     private static void declareContents() {
         declare(key("pg_users", CLUSTER, "", "Roles.")
-                .comparedBy(settings -> withDrops(Farewell.Kind.ROLE, settings.roles(), settings)));
+                .comparedBy(settings -> withDrops(PendingDrop.Kind.ROLE, settings.roles(), settings)));
         declare(key("pg_default_roles", CLUSTER, "", "Roles that are created before `pg_users`."));
         declare(key("pg_databases", CLUSTER, "", "Databases.")
-                .comparedBy(settings -> withDrops(Farewell.Kind.DATABASE, settings.databases(), settings)));
+                .comparedBy(settings -> withDrops(PendingDrop.Kind.DATABASE, settings.databases(), settings)));
         declare(key(
                         "pg_default_privileges",
                         CLUSTER,
                         "",
                         "Default privileges in declared databases. By default none, or Pigsty's if a user is in a group `dbrole_*` or `pg_defaults` is `pigsty`.")
-                .comparedBy(settings -> settings.inside().privileges()));
+                .comparedBy(settings -> settings.databaseSettings().privileges()));
         declare(key("pg_default_schemas", CLUSTER, "", "Schemas in every declared database."));
         declare(key("pg_default_extensions", CLUSTER, "", "Extensions in every declared database."));
         declare(key("pg_admin_username", CLUSTER, "dbuser_dba", "Name of the administrator's role."));
@@ -323,7 +323,7 @@ public final class InventoryKeys {
         declare(key("pg_default_services", CLUSTER, "", "Replaces the four standard services."));
         declare(key("pg_services", CLUSTER, "", "Additional services.")
                 .comparedBy(settings ->
-                        settings.around().withAccessToPooler(AccessSpec.NONE).withListen(Optional.empty())));
+                        settings.sidecars().withAccessToPooler(AccessSpec.NONE).withListen(Optional.empty())));
         declare(key(
                 "pg_default_service_dest",
                 CLUSTER,
@@ -334,7 +334,7 @@ public final class InventoryKeys {
                         CLUSTER,
                         "",
                         "TLS between clients and PgBouncer; by default `allow` with `pg_tls`, otherwise `disable`.")
-                .shownAs(settings -> settings.around()
+                .shownAs(settings -> settings.sidecars()
                         .pooler()
                         .map(pooler -> pooler.encryption()
                                 .map(InventoryKeys::lower)
@@ -393,20 +393,20 @@ public final class InventoryKeys {
     }
 
     private static BackupSpec backups(ClusterSettings settings) {
-        return settings.around().backups().orElse(BackupSpec.LOCAL);
+        return settings.sidecars().backups().orElse(BackupSpec.LOCAL);
     }
 
     private static void declareMonitoringAndBackups() {
         declare(key("pg_exporter_enabled", CLUSTER, true, "Run the PostgreSQL exporter."));
         declare(key("pg_exporter_port", CLUSTER, MetricsSpec.DEFAULT_POSTGRES_PORT, "Port of the PostgreSQL exporter.")
-                .shownAs(settings -> settings.around().metrics().flatMap(MetricsSpec::postgresPort)));
+                .shownAs(settings -> settings.sidecars().metrics().flatMap(MetricsSpec::postgresPort)));
         declare(key("pgbouncer_exporter_enabled", CLUSTER, true, "Export PgBouncer's metrics."));
         declare(key("pgbouncer_exporter_port", CLUSTER, MetricsSpec.DEFAULT_POOLER_PORT, "Port of PgBouncer's metrics.")
-                .shownAs(settings -> settings.around().metrics().flatMap(MetricsSpec::poolerPort)));
+                .shownAs(settings -> settings.sidecars().metrics().flatMap(MetricsSpec::poolerPort)));
         declare(key("loki_endpoint", CLUSTER, "", "URL of the Loki that receives the logs.")
-                .shownAs(settings -> settings.around().logs().map(LogsSpec::endpoint)));
+                .shownAs(settings -> settings.sidecars().logs().map(LogsSpec::endpoint)));
         declare(key("promtail_port", CLUSTER, MetricsSpec.DEFAULT_LOGS_PORT, "Port of the log shipper's metrics.")
-                .shownAs(settings -> settings.around().logsPort()));
+                .shownAs(settings -> settings.sidecars().logsPort()));
         declare(key("pgbackrest_enabled", CLUSTER, "", "Take backups and archive WAL."));
         declare(key("pgbackrest_method", CLUSTER, "local", "Name of the repository to use."));
         declare(key("pgbackrest_repo", CLUSTER, "", "Repositories by name."));
@@ -434,13 +434,13 @@ public final class InventoryKeys {
     }
 
     private static DnsSpec dns(ClusterSettings settings) {
-        return settings.around().dns().orElse(DnsSpec.USUAL);
+        return settings.sidecars().dns().orElse(DnsSpec.DEFAULT);
     }
 
-    private static Object withDrops(Farewell.Kind kind, List<?> declared, ClusterSettings settings) {
+    private static Object withDrops(PendingDrop.Kind kind, List<?> declared, ClusterSettings settings) {
         return Stream.concat(
                         declared.stream(),
-                        settings.inside().farewells().stream().filter(drop -> drop.kind() == kind))
+                        settings.databaseSettings().farewells().stream().filter(drop -> drop.kind() == kind))
                 .toList();
     }
 }

@@ -3,7 +3,7 @@ package io.matriarch.inventory.internal.variable;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.inventory.internal.variable.InventoryKey.Scope;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.text.NearMiss;
+import io.matriarch.text.SpellingSuggestion;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,10 +17,10 @@ public final class KnownKeys {
     public static final List<String> OF_CLUSTER =
             InventoryKeys.names(Scope.SAME_ON_ALL_HOSTS, Scope.CLUSTER, Scope.CLUSTER_OR_HOST);
 
-    private static final TreeSet<String> ACTED_ON = new TreeSet<>(InventoryKeys.names(Scope.values()));
+    private static final TreeSet<String> SUPPORTED = new TreeSet<>(InventoryKeys.names(Scope.values()));
 
     /** Unsupported keys of Pigsty's PGSQL module. {@code UnsupportedKeys} checks the types of some. */
-    private static final TreeSet<String> LATER = new TreeSet<>(
+    private static final TreeSet<String> UNSUPPORTED = new TreeSet<>(
             """
             pg_shard pg_group pg_mode pg_instances pg_rto_plan
             patroni_enabled patroni_mode patroni_watchdog_mode patroni_log_dir
@@ -56,13 +56,13 @@ public final class KnownKeys {
 
     private KnownKeys() {}
 
-    static boolean isActedOn(String key) {
-        return ACTED_ON.contains(key);
+    static boolean isSupported(String key) {
+        return SUPPORTED.contains(key);
     }
 
     /** Adds a notice for a key that is not supported, unless its value matches what Matriarch does anyway. */
     public static void report(String key, Value value, Findings findings) {
-        if (isActedOn(key) || isSoAnyway(key, value) || IgnoredKeys.isHarmless(key, value.node())) {
+        if (isSupported(key) || matchesFixedValue(key, value) || IgnoredKeys.isHarmless(key, value.node())) {
             return;
         }
         if (key.equals(SUPERUSER)) {
@@ -72,7 +72,7 @@ public final class KnownKeys {
                     value,
                     () ->
                             "pg_dbsu is ignored: the superuser is always postgres, and the OS user is matriarch.ssh.user");
-        } else if (LATER.contains(key)) {
+        } else if (UNSUPPORTED.contains(key)) {
             findings.key(
                     Kind.NOT_ACTED_ON_YET,
                     key,
@@ -98,7 +98,7 @@ public final class KnownKeys {
         }
     }
 
-    private static boolean isSoAnyway(String key, Value value) {
+    private static boolean matchesFixedValue(String key, Value value) {
         return key.equals(SUPERUSER)
                 && value.text().filter(InventoryKeys.SUPERUSER.value()::equals).isPresent();
     }
@@ -109,13 +109,13 @@ public final class KnownKeys {
     }
 
     private static Optional<String> suggestion(String key) {
-        var known = new TreeSet<>(ACTED_ON);
-        known.addAll(LATER);
-        return NearMiss.of(key.toLowerCase(Locale.ROOT), known);
+        var known = new TreeSet<>(SUPPORTED);
+        known.addAll(UNSUPPORTED);
+        return SpellingSuggestion.of(key.toLowerCase(Locale.ROOT), known);
     }
 
     /** Whether Ansible reads that key too, so that it may hold what only Ansible understands, such as a template. */
-    static boolean mayBeForOthers(String key) {
+    static boolean isSharedWithAnsible(String key) {
         return isOfAnotherModule(key)
                 || key.equals(NamedSetting.DATA.key())
                 || key.equals(NamedSetting.REST_USER.key());

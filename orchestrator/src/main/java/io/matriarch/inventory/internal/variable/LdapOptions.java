@@ -12,10 +12,10 @@ import java.util.TreeMap;
 final class LdapOptions {
 
     /** Options of the simple bind mode. */
-    private static final List<String> OF_A_BIND = List.of("ldapprefix", "ldapsuffix");
+    private static final List<String> SIMPLE_BIND = List.of("ldapprefix", "ldapsuffix");
 
     /** Options of the search+bind mode. */
-    private static final List<String> OF_A_SEARCH =
+    private static final List<String> SEARCH_BIND =
             List.of("ldapbasedn", "ldapsearchattribute", "ldapsearchfilter", "ldapbinddn");
 
     /** The server, the base, and optionally the attribute, the scope and the filter (RFC 4516). */
@@ -25,7 +25,7 @@ final class LdapOptions {
     private LdapOptions() {}
 
     /** Whether PostgreSQL accepts this combination. */
-    static boolean areWhole(List<String> options) {
+    static boolean areValid(List<String> options) {
         var values = new TreeMap<String, String>();
         for (var option : options) {
             var parts = option.split("=", 2);
@@ -40,7 +40,7 @@ final class LdapOptions {
                     && List.of("ldapbinddn", "ldaptls").containsAll(values.keySet())
                     && values.getOrDefault("ldaptls", "0").matches("[01]");
         }
-        var binds = values.keySet().stream().anyMatch(OF_A_BIND::contains);
+        var binds = values.keySet().stream().anyMatch(SIMPLE_BIND::contains);
         var searches = values.containsKey("ldapbasedn");
         var byBoth = values.containsKey("ldapsearchattribute") && values.containsKey("ldapsearchfilter");
         return values.containsKey("ldapserver")
@@ -55,7 +55,7 @@ final class LdapOptions {
             case "ldapport" -> value.matches("[0-9]{1,5}");
             case "ldapscheme" -> value.matches("ldaps?");
             case "ldaptls" -> value.matches("[01]");
-            default -> (binds ? OF_A_BIND : OF_A_SEARCH).contains(name);
+            default -> (binds ? SIMPLE_BIND : SEARCH_BIND).contains(name);
         };
     }
 }

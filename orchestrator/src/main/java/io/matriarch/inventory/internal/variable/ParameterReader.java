@@ -24,7 +24,7 @@ public final class ParameterReader {
         reader.mapping(value, "must be a mapping of PostgreSQL parameters to values")
                 .ifPresent(mapping -> mapping.entries().forEach((name, node) -> {
                     var at = value.field(name, node);
-                    if (isName(at, name) && isOpen(at, name)) {
+                    if (isName(at, name) && isSettable(at, name)) {
                         parameterValue(at).ifPresent(text -> parameters.put(name.toLowerCase(Locale.ROOT), text));
                     }
                 }));
@@ -36,15 +36,15 @@ public final class ParameterReader {
             reader.refuse(at, "a parameter name must be an identifier, or two identifiers joined by a dot");
             return false;
         }
-        if (FixedParameters.isOfTheInstance(name)) {
+        if (FixedParameters.isForbidden(name)) {
             reader.refuse(at, "this parameter is managed by Matriarch and cannot be set");
             return false;
         }
         return true;
     }
 
-    private boolean isOpen(Value at, String name) {
-        if (FixedParameters.isDecided(name)) {
+    private boolean isSettable(Value at, String name) {
+        if (FixedParameters.isIgnored(name)) {
             reader.findings().adjusted(at, "this parameter is managed by Matriarch; the declared value is ignored");
             return false;
         }

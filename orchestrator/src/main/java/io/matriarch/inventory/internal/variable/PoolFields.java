@@ -67,7 +67,7 @@ public final class PoolFields {
                 number("pool_size_min"),
                 number("pool_reserve", "pool_size_reserve"),
                 number("pool_connlimit", "pool_max_db_conn"),
-                fields.given("pool_auth_user").flatMap(at -> asker(at, users)));
+                fields.given("pool_auth_user").flatMap(at -> authUser(at, users)));
         if (name.value().equals(CONSOLE) && fields.flag("pgbouncer", true)) {
             reader.findings()
                     .adjusted(
@@ -92,7 +92,7 @@ public final class PoolFields {
         return fits;
     }
 
-    private Optional<RoleName> asker(Value at, List<RoleName> users) {
+    private Optional<RoleName> authUser(Value at, List<RoleName> users) {
         var rule = "pool_auth_user must be a role in pg_users with a plain-text password and access to PgBouncer";
         return reader.named(at, rule, RoleName::new)
                 .flatMap(name -> users.contains(name) ? Optional.of(name) : reader.refuse(at, rule));

@@ -3,7 +3,7 @@ package io.matriarch.inventory.internal.variable;
 import io.matriarch.inventory.InventoryNotice.Kind;
 import io.matriarch.inventory.yaml.YamlNode;
 import io.matriarch.inventory.yaml.YamlNode.Mapping;
-import io.matriarch.text.NearMiss;
+import io.matriarch.text.SpellingSuggestion;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class RecordFields {
      * @param list the key that contains it, such as {@code pg_users}, for notices on ignored fields
      */
     public static Optional<RecordFields> of(
-            TypedReader reader, Value value, String list, List<String> actedOn, List<String> later) {
+            TypedReader reader, Value value, String list, List<String> supported, List<String> unsupported) {
         var rule = "each item of %s must be a mapping with a name".formatted(list);
         if (!(value.node() instanceof Mapping mapping)) {
             return reader.refuse(value, rule);
@@ -39,19 +39,19 @@ public final class RecordFields {
         if (!mapping.entries().containsKey("name")) {
             return reader.refuse(value, rule);
         }
-        return Optional.of(open(reader, value, mapping, list, actedOn, later));
+        return Optional.of(open(reader, value, mapping, list, supported, unsupported));
     }
 
     /** Opens a record that needs no field {@code name}. */
     public static Optional<RecordFields> ofNamed(
-            TypedReader reader, Value value, String list, List<String> actedOn, List<String> later) {
+            TypedReader reader, Value value, String list, List<String> supported, List<String> unsupported) {
         return value.node() instanceof Mapping mapping
-                ? Optional.of(open(reader, value, mapping, list, actedOn, later))
+                ? Optional.of(open(reader, value, mapping, list, supported, unsupported))
                 : reader.refuse(value, "each item of %s must be a mapping".formatted(list));
     }
 
     /** Opens options of pgBackRest, whose names may have its hyphens in place of underscores. */
-    public static Optional<RecordFields> ofOptions(TypedReader reader, Value value, String list, List<String> actedOn) {
+    public static Optional<RecordFields> ofOptions(TypedReader reader, Value value, String list, List<String> supported) {
         if (!(value.node() instanceof Mapping mapping)) {
             return reader.refuse(value, "each item of %s must be a mapping".formatted(list));
         }
@@ -61,39 +61,39 @@ public final class RecordFields {
                 reader.refuse(value, "an option is given twice, with hyphens and with underscores");
             }
         });
-        return Optional.of(open(reader, value, new Mapping(entries, mapping.line()), list, actedOn, List.of()));
+        return Optional.of(open(reader, value, new Mapping(entries, mapping.line()), list, supported, List.of()));
     }
 
     private static RecordFields open(
-            TypedReader reader, Value value, Mapping mapping, String list, List<String> actedOn, List<String> later) {
+            TypedReader reader, Value value, Mapping mapping, String list, List<String> supported, List<String> unsupported) {
         mapping.entries().forEach((field, node) -> {
             var key = list + "[]." + field;
             var at = value.field(field, node);
-            if (later.contains(field)) {
+            if (unsupported.contains(field)) {
                 reader.findings()
                         .key(
                                 Kind.NOT_ACTED_ON_YET,
                                 key,
                                 at,
                                 () -> key + " is not supported in this version and is ignored");
-            } else if (!actedOn.contains(field)) {
-                var known = Stream.concat(actedOn.stream(), later.stream()).toList();
-                reader.findings().unknown(key, at, () -> NearMiss.of(field.toLowerCase(Locale.ROOT), known));
+            } else if (!supported.contains(field)) {
+                var known = Stream.concat(supported.stream(), unsupported.stream()).toList();
+                reader.findings().unknown(key, at, () -> SpellingSuggestion.of(field.toLowerCase(Locale.ROOT), known));
             }
         });
         return new RecordFields(reader, value, mapping);
     }
 
     /** Opens a record that has no name. */
-    public static Optional<RecordFields> ofMapping(TypedReader reader, Value value, String list, List<String> actedOn) {
+    public static Optional<RecordFields> ofMapping(TypedReader reader, Value value, String list, List<String> supported) {
         if (!(value.node() instanceof Mapping mapping)) {
             return reader.refuse(value, "each item of %s must be a mapping".formatted(list));
         }
         mapping.entries().forEach((field, node) -> {
-            if (!actedOn.contains(field)) {
+            if (!supported.contains(field)) {
                 reader.refuse(
                         value.field(field, node),
-                        "a rule has no field %s%s".formatted(field, NearMiss.question(field, actedOn)));
+                        "a rule has no field %s%s".formatted(field, SpellingSuggestion.question(field, supported)));
             }
         });
         return Optional.of(new RecordFields(reader, value, mapping));
@@ -149,14 +149,14 @@ public final class RecordFields {
     /**
      * The name of an item that is either a string or a mapping with {@code name}.
      *
-     * @param actedOn the mapping's other supported fields
+     * @param supported the mapping's other supported fields
      */
-    public static Optional<Value> nameOf(TypedReader reader, Value item, String list, String... actedOn) {
+    public static Optional<Value> nameOf(TypedReader reader, Value item, String list, String... supported) {
         if (!(item.node() instanceof Mapping fields)) {
             return Optional.of(item);
         }
         fields.entries().forEach((field, node) -> {
-            if (!field.equals("name") && !List.of(actedOn).contains(field)) {
+            if (!field.equals("name") && !List.of(supported).contains(field)) {
                 var key = "%s[].%s".formatted(list, field);
                 reader.findings()
                         .key(
@@ -173,7 +173,7 @@ public final class RecordFields {
     }
 
     /** Whether an item, either a string or a mapping, is declared present. */
-    public static boolean isWanted(TypedReader reader, Value item) {
+    public static boolean isDeclaredPresent(TypedReader reader, Value item) {
         if (!(item.node() instanceof Mapping fields)) {
             return true;
         }
@@ -200,7 +200,7 @@ public final class RecordFields {
     }
 
     /** Whether {@code state} declares it present. */
-    public boolean isWanted(String what) {
+    public boolean isDeclaredPresent(String what) {
         var state = get("state");
         var word = state.flatMap(at -> reader.text(at, "state must be create or absent"))
                 .orElse("create");

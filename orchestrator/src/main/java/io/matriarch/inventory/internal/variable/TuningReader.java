@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** {@code pg_conf} and {@code pg_shared_buffer_ratio}. */
 public final class TuningReader {
 
-    private static final double MOST = 0.8;
+    private static final double MAX_RATIO = 0.8;
 
     private final TypedReader reader;
 
@@ -21,8 +21,8 @@ public final class TuningReader {
 
     public TuningSpec read(HostVariables host) {
         return new TuningSpec(
-                host.get("pg_conf").flatMap(this::kind).orElse(TuningSpec.USUAL.kind()),
-                host.get("pg_shared_buffer_ratio").flatMap(this::share).orElse(TuningSpec.USUAL.bufferShare()));
+                host.get("pg_conf").flatMap(this::kind).orElse(TuningSpec.DEFAULT.kind()),
+                host.get("pg_shared_buffer_ratio").flatMap(this::share).orElse(TuningSpec.DEFAULT.bufferShare()));
     }
 
     private Optional<TuningSpec.Kind> kind(Value value) {
@@ -40,7 +40,7 @@ public final class TuningReader {
                                 .adjusted(
                                         value,
                                         "unknown template %s; using %s"
-                                                .formatted(name, template(TuningSpec.USUAL.kind())));
+                                                .formatted(name, template(TuningSpec.DEFAULT.kind())));
                     }
                     return known;
                 });
@@ -56,10 +56,10 @@ public final class TuningReader {
                 .map(Scalar.class::cast)
                 .filter(scalar -> scalar.kind() == Kind.DECIMAL && scalar.text().matches("0?\\.[0-9]{1,9}"))
                 .map(scalar -> Double.parseDouble(scalar.text()))
-                .filter(share -> share > 0 && share <= MOST)
+                .filter(share -> share > 0 && share <= MAX_RATIO)
                 .or(() -> reader.refuse(
                         value,
                         "pg_shared_buffer_ratio must be a fraction of the host's memory, above 0 and at most %s"
-                                .formatted(MOST)));
+                                .formatted(MAX_RATIO)));
     }
 }

@@ -117,7 +117,7 @@ public final class ValueParsers {
             }
             return Optional.of(scalar.text());
         }
-        if (!KnownKeys.mayBeForOthers(setting.key())) {
+        if (!KnownKeys.isSharedWithAnsible(setting.key())) {
             return reader.refuse(value, setting.rule());
         }
         reader.findings().adjusted(value, "%s; this value is ignored".formatted(setting.rule()));

@@ -69,7 +69,7 @@ class PoolerHbaTest {
     @Test
     void theCatalogContradictsADeclarationOnlyAtItsSecondReading() {
         var spec = orders(USERS).spec();
-        var mark = spec.settings().contentsMark();
+        var mark = spec.settings().databaseObjectsDigest();
 
         catalog = new RoleCatalog(mark, false, List.of(), List.of("app"));
         assertThat(admits(spec, "app", "postgres", MEMBER)).isTrue();

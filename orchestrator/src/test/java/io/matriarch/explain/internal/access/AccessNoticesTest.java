@@ -15,7 +15,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.internal.LdapAccount;
-import io.matriarch.service.AtVirtualAddress;
+import io.matriarch.service.VirtualIpServices;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +128,7 @@ class AccessNoticesTest {
                 .spec()
                 .settings();
 
-        assertThat(AtVirtualAddress.of(settings))
+        assertThat(VirtualIpServices.of(settings))
                 .extracting(service -> service.allow())
                 .containsExactly(Optional.of(List.of("10.2.0.1/32")), Optional.empty());
         assertError(ordersWith("pg_services: [ { name: s, port: 5440, allow: [] } ]"), "one or more");

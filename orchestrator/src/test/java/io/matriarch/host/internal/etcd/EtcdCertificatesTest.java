@@ -8,9 +8,9 @@ import io.matriarch.host.internal.etcd.EtcdCertificates.Changes;
 import io.matriarch.host.internal.etcd.EtcdCertificates.Member;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSteps;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.protocol.agent.Secret;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class EtcdCertificatesTest {
     private static final List<HostSpec> HOSTS = Hosts.declared();
 
     private final EtcdCertificates certificates =
-            new EtcdCertificates(Instant.parse("2030-01-01T00:00:00Z"), SecureChance.system());
+            new EtcdCertificates(Instant.parse("2030-01-01T00:00:00Z"), SecureRandoms.system());
 
     @Test
     void keepsKeysOutOfArgumentsAndDescriptions() {
@@ -44,7 +44,7 @@ final class EtcdCertificatesTest {
 
         assertThat(authorityOf(changes)).isEqualTo(authority);
         assertThat(changes.hosts().get(1).steps())
-                .map(Step::description)
+                .map(PrepareStep::description)
                 .containsExactly("write /etc/matriarch-etcd/ca.crt", "write /etc/matriarch-etcd/member.pem");
     }
 
@@ -84,7 +84,7 @@ final class EtcdCertificatesTest {
     }
 
     private static Secret authorityOf(Changes changes) {
-        return ((Step.WriteSecret) changes.hosts().getFirst().steps().getFirst()).text();
+        return ((PrepareStep.WriteSecret) changes.hosts().getFirst().steps().getFirst()).text();
     }
 
     private static Member member(int index) {

@@ -10,7 +10,7 @@ import io.matriarch.host.Hosts;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HostSpec.EtcdPorts;
 import io.matriarch.host.internal.survey.HostSpec.SshOptions;
-import io.matriarch.host.internal.survey.Plan;
+import io.matriarch.host.internal.survey.HostPlan;
 import io.matriarch.host.internal.survey.Topology;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ final class EtcdPlannerTest {
     private static final String CONFIGURED = "etcd|initial-cluster|" + INITIAL_CLUSTER;
 
     /** The plan of the first member. */
-    private static Plan plan(Set<String> answering, List<String> first, List<String> second) {
+    private static HostPlan plan(Set<String> answering, List<String> first, List<String> second) {
         var hosts = List.of(
                 bare(MEMBERS.get(0), first.toArray(String[]::new)),
                 bare(MEMBERS.get(1), second.toArray(String[]::new)),
@@ -89,7 +89,7 @@ final class EtcdPlannerTest {
                 "unit-enabled|matriarch-etcd.service|enabled",
                 "unit-active|matriarch-etcd.service|active");
 
-        assertThat(plan(Set.of("10.0.0.1"), running, List.of())).isEqualTo(Plan.NOTHING);
+        assertThat(plan(Set.of("10.0.0.1"), running, List.of())).isEqualTo(HostPlan.NOTHING);
     }
 
     @Test
@@ -111,7 +111,7 @@ final class EtcdPlannerTest {
         var other = List.of("etcd|other|/var/lib/etcd/default/member");
         var silent = plan(Set.of(), other, List.of());
 
-        assertThat(plan(Set.of("10.0.0.1"), other, List.of())).isEqualTo(Plan.NOTHING);
+        assertThat(plan(Set.of("10.0.0.1"), other, List.of())).isEqualTo(HostPlan.NOTHING);
         assertThat(silent.steps()).isEmpty();
         assertThat(problems(silent.findings()))
                 .singleElement()

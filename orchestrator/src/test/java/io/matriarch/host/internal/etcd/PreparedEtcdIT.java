@@ -13,10 +13,10 @@ import io.matriarch.host.internal.survey.Account;
 import io.matriarch.host.internal.survey.HostSpec;
 import io.matriarch.host.internal.survey.HttpCall;
 import io.matriarch.host.internal.survey.Installation;
-import io.matriarch.host.internal.survey.Resources;
-import io.matriarch.host.internal.survey.Step;
+import io.matriarch.host.internal.survey.HostScripts;
+import io.matriarch.host.internal.survey.PrepareStep;
 import io.matriarch.host.internal.survey.Topology;
-import io.matriarch.lease.EtcdAddressKey;
+import io.matriarch.lease.EtcdVirtualIpKey;
 import io.matriarch.lease.EtcdAdmission;
 import io.matriarch.lease.EtcdChoice;
 import io.matriarch.lease.EtcdClientFiles;
@@ -29,7 +29,7 @@ import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.runtime.FreePort;
-import io.matriarch.runtime.SecureChance;
+import io.matriarch.runtime.SecureRandoms;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import io.matriarch.testing.MemorySecrets;
@@ -235,8 +235,8 @@ final class PreparedEtcdIT {
         var admission = new EtcdAdmission(login("pg-a").find(declared).orElseThrow());
         var self = InstanceId.parse("pg-a-1");
         try (var lease = new EtcdLeaderLease(declared, admission, "/pg/", self, Ticker.system());
-                var address = new EtcdAddressKey(declared, admission, "/pg/", self, Ticker.system())) {
-            assertThat(address.look(TIMEOUT)).isPresent();
+                var address = new EtcdVirtualIpKey(declared, admission, "/pg/", self, Ticker.system())) {
+            assertThat(address.read(TIMEOUT)).isPresent();
             lease.compact(lease.space(TIMEOUT).orElseThrow().revision(), TIMEOUT);
         }
         assertThat(as("pg-a", "get --rev 1 /pg/pg-a/config")).contains("has been compacted");
@@ -384,7 +384,7 @@ final class PreparedEtcdIT {
     }
 
     private EtcdLogins logins(Instant at) {
-        return new EtcdLogins(new EtcdCertificates(at, SecureChance.system()), new LoginFiles(files));
+        return new EtcdLogins(new EtcdCertificates(at, SecureRandoms.system()), new LoginFiles(files));
     }
 
     private static void createUsers(EtcdCredentials planned) throws InterruptedException {
@@ -441,14 +441,14 @@ final class PreparedEtcdIT {
 
     private EtcdCredentials prepare(Instant at) throws Exception {
         var paths = EtcdCertificates.PATHS.stream().map(path -> local(path).toString());
-        var member = Member.of(host, sh(Resources.ETCD_CERTIFICATES, "", paths), false, files.find(declared));
+        var member = Member.of(host, sh(HostScripts.ETCD_CERTIFICATES, "", paths), false, files.find(declared));
         var changes = logins(at).plan(List.of(member), topology);
         var group =
                 Files.readAttributes(root, PosixFileAttributes.class).group().getName();
         for (var step : changes.hosts().getFirst().steps()) {
-            var secret = (Step.WriteSecret) step;
-            var here = new Step.WriteSecret(local(secret.path()).toString(), group, secret.mode(), secret.text());
-            sh(Resources.WRITE_SECRET, secret.text().value(), here.arguments().stream());
+            var secret = (PrepareStep.WriteSecret) step;
+            var here = new PrepareStep.WriteSecret(local(secret.path()).toString(), group, secret.mode(), secret.text());
+            sh(HostScripts.WRITE_SECRET, secret.text().value(), here.arguments().stream());
         }
         for (var client : changes.clients().entrySet()) {
             Account.current().replace(client.getKey(), client.getValue().value());
@@ -458,7 +458,7 @@ final class PreparedEtcdIT {
 
     private static List<String> steps(EtcdCredentials changes) {
         return changes.hosts().getFirst().steps().stream()
-                .map(Step::description)
+                .map(PrepareStep::description)
                 .toList();
     }
 

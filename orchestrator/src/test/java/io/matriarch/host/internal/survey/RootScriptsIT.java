@@ -53,7 +53,7 @@ class RootScriptsIT {
                 printf '#!/bin/sh\\necho "postgres (PostgreSQL) $(id -u)"' | tee bin/initdb >bin/postgres && chmod 755 bin/*""", root.toString());
 
         assertThat(run(
-                        Resources.PROBE,
+                        HostScripts.PROBE,
                         "postgres",
                         "instance:" + root.resolve("base/pg-1"),
                         "postgresql:" + root.resolve("base/bin")))
@@ -62,7 +62,7 @@ class RootScriptsIT {
     }
 
     private String create(String path) throws IOException {
-        return run(Resources.CHANGE, "create_directory", "postgres", root + "/" + path);
+        return run(HostScripts.CHANGE, "create_directory", "postgres", root + "/" + path);
     }
 
     private static String run(String script, String... arguments) throws IOException {

@@ -11,7 +11,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.sync.DurabilityReport;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.testing.Scene;
 import java.util.List;
 import java.util.Optional;
@@ -48,13 +48,13 @@ final class RestoreResourceTest {
             assertThat(api.clusters.commands())
                     .containsExactly(new ClusterCommand.Restore(
                             Optional.of(TestApi.TWO),
-                            new Restoration(
+                            new RestoreSpec(
                                     new RecoveryTarget.Moment(target),
                                     Optional.of("20260102-010000F"),
                                     Optional.of(new Timeline(1)),
                                     false,
                                     Optional.of(
-                                            new Restoration.Source(new SystemIdentifier("7268616322854375442"), 15)),
+                                            new RestoreSpec.Source(new SystemIdentifier("7268616322854375442"), 15)),
                                     Optional.empty())));
         }
     }

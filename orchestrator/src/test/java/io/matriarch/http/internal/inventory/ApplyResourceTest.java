@@ -94,7 +94,7 @@ class ApplyResourceTest {
         assertThat(reply.response().body()).doesNotContain("hunter2");
         assertThat(api.secrets.get(NEW, "role/app")).contains(new Secret("hunter2"));
         assertThat(revision()).isEqualTo(1);
-        assertThat(spec().settings().around().backups())
+        assertThat(spec().settings().sidecars().backups())
                 .as("of a new cluster whose inventory says nothing of them")
                 .isPresent();
 
@@ -164,7 +164,7 @@ class ApplyResourceTest {
         var second = apply(inventory.replace("hunter4", "hunter6"), false);
         assertThat(second.json().path("steps").findValuesAsText("sentence"))
                 .anyMatch(what -> what.endsWith("change the password of the backup repository"));
-        var backups = spec().settings().around().backups().orElseThrow();
+        var backups = spec().settings().sidecars().backups().orElseThrow();
         assertThat(backups.s3().orElseThrow().secretRevision()).isEqualTo(2);
         assertThat(backups.cipherRevision()).contains(1);
     }

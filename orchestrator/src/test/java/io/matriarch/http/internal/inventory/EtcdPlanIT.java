@@ -10,7 +10,7 @@ import io.matriarch.dcs.internal.EtcdSettings;
 import io.matriarch.dcs.internal.ServerEtcd;
 import io.matriarch.http.internal.route.Call;
 import io.matriarch.http.internal.route.Contract;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.internal.route.Login;
 import io.matriarch.inventory.InventoryParser;
 import io.matriarch.inventory.InventoryReading;
@@ -119,7 +119,7 @@ final class EtcdPlanIT {
                                 ByteString.emptyByteString(),
                                 Login.CONFIGURED,
                                 () -> Duration.ofMinutes(1)),
-                        new Journal(clusters, Runnable::run))
+                        new AsyncJournal(clusters, Runnable::run))
                 .toCompletableFuture()
                 .join();
     }

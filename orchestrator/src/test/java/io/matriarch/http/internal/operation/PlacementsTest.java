@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.http.DecidingApi;
 import io.matriarch.http.TestApi;
 import io.matriarch.http.internal.inventory.InventoryRequests;
-import io.matriarch.http.internal.route.Journal;
+import io.matriarch.http.internal.route.AsyncJournal;
 import io.matriarch.http.wire.ApplyRequest;
 import io.matriarch.inventory.internal.HostLookup;
 import io.matriarch.protocol.access.ApiRole;
@@ -41,7 +41,7 @@ class PlacementsTest {
 
     private final DecidingApi api = new DecidingApi();
     private final Placements placements =
-            new Placements(api.server.clusters, new Journal(api.server.clusters, Runnable::run), new HostAliases(name ->
+            new Placements(api.server.clusters, new AsyncJournal(api.server.clusters, Runnable::run), new HostAliases(name ->
                     new InetAddress[] {InetAddress.ofLiteral(name.equals("db1") ? "10.0.0.1" : "10.0.0.77")}));
 
     PlacementsTest() throws Exception {

@@ -60,7 +60,7 @@ class BackupReaderTest {
     }
 
     private static Optional<BackupSpec> backupsWith(String... lines) {
-        return orders(lines).spec().settings().around().backups();
+        return orders(lines).spec().settings().sidecars().backups();
     }
 
     @Test
@@ -102,11 +102,11 @@ class BackupReaderTest {
 
     @Test
     void leavesTheFirstBackupToWhoeverWantsIt() {
-        assertThat(backupsWith("pgbackrest_method: local").orElseThrow().beginsByItself())
+        assertThat(backupsWith("pgbackrest_method: local").orElseThrow().takesFirstBackup())
                 .isTrue();
         assertThat(backupsWith("pgbackrest_method: local", "pgbackrest_init_backup: false")
                         .orElseThrow()
-                        .beginsByItself())
+                        .takesFirstBackup())
                 .isFalse();
     }
 
@@ -124,7 +124,7 @@ class BackupReaderTest {
                 1,
                 Optional.of("/etc/pki/ca.crt"),
                 true);
-        assertThat(cluster.spec().settings().around().backups())
+        assertThat(cluster.spec().settings().sidecars().backups())
                 .contains(new BackupSpec(
                                 Optional.of("/pgbackrest"),
                                 14,

@@ -64,12 +64,12 @@ class UpstreamReaderTest {
     @Test
     void theClusterThatIsCopiedLetsTheStandbysIn() {
         var inventory = accepted(withACopyOf("10.1.0.2"));
-        assertThat(cluster(inventory, "copy").spec().settings().inside().upstream())
+        assertThat(cluster(inventory, "copy").spec().settings().databaseSettings().upstream())
                 .contains(new UpstreamSpec(new NodeAddress("10.1.0.2"), 5432));
         assertThat(cluster(inventory, "orders")
                         .spec()
                         .settings()
-                        .inside()
+                        .databaseSettings()
                         .access()
                         .orElseThrow()
                         .rules())
@@ -87,7 +87,7 @@ class UpstreamReaderTest {
         var second = orders.instances().get(1);
         assertThat(second.own()).isPresent();
         assertThat(second.settingsIn(orders.settings())
-                        .inside()
+                        .databaseSettings()
                         .access()
                         .orElseThrow()
                         .rules())
@@ -101,7 +101,7 @@ class UpstreamReaderTest {
         assertThat(cluster(accepted(withACopyOf("'10.1.0.1:5436'")), "copy")
                         .spec()
                         .settings()
-                        .inside()
+                        .databaseSettings()
                         .upstream())
                 .contains(new UpstreamSpec(new NodeAddress("10.1.0.1"), 5436));
     }
@@ -111,7 +111,7 @@ class UpstreamReaderTest {
     void aWholeStandbyClusterMayBeLate() {
         var copy =
                 cluster(accepted(withACopyOf("10.1.0.1, pg_delay: 1d")), "copy").spec();
-        assertThat(copy.settings().inside().upstream().flatMap(UpstreamSpec::delay))
+        assertThat(copy.settings().databaseSettings().upstream().flatMap(UpstreamSpec::delay))
                 .contains(Duration.ofDays(1));
         assertThat(copy.instances()).allMatch(instance -> instance.delay().isEmpty());
     }
@@ -128,12 +128,12 @@ class UpstreamReaderTest {
         var both = withACopyOf("10.1.0.1", "pg_replication_username: mirror")
                 .replaceFirst("(?m)^( +)pg_cluster: orders", "$0\n$1pg_replication_username: repl");
         var inventory = accepted(both);
-        assertThat(cluster(inventory, "copy").spec().settings().inside().replicationRole())
+        assertThat(cluster(inventory, "copy").spec().settings().databaseSettings().replicationRole())
                 .hasToString("repl");
         assertThat(cluster(inventory, "orders")
                         .spec()
                         .settings()
-                        .inside()
+                        .databaseSettings()
                         .access()
                         .orElseThrow()
                         .rules())
@@ -143,7 +143,7 @@ class UpstreamReaderTest {
         assertThat(cluster(accepted(withACopyOf("10.9.9.9", "pg_replication_username: mirror")), "copy")
                         .spec()
                         .settings()
-                        .inside()
+                        .databaseSettings()
                         .replicationRole())
                 .hasToString("mirror");
     }
@@ -273,7 +273,7 @@ class UpstreamReaderTest {
         var alone = cluster(accepted(ordersWith()).withDefaults(current), "orders")
                 .spec()
                 .settings();
-        assertThat(alone.inside().upstream()).contains(new UpstreamSpec(new NodeAddress("10.2.0.1"), 5432));
+        assertThat(alone.databaseSettings().upstream()).contains(new UpstreamSpec(new NodeAddress("10.2.0.1"), 5432));
         assertThat(SitePair.of(alone).map(SitePair::peer)).contains(COPY);
 
         var withAnother =

@@ -71,10 +71,10 @@ all:
                 .map(instance -> instance.address().value())
                 .containsExactly("10.0.0.1", "10.0.0.2", "10.0.0.3");
         assertThat(spec.settings().etcdEndpoints()).containsExactly("http://10.0.0.9:2379#etcd.test");
-        assertThat(networks(spec.settings().inside().access().orElseThrow()))
+        assertThat(networks(spec.settings().databaseSettings().access().orElseThrow()))
                 .containsExactly("10.0.1.1/32", "10.0.1.2/32", "10.0.0.8/32", "10.0.2.1/32");
         assertThat(networks(spec.settings()
-                        .around()
+                        .sidecars()
                         .pooler()
                         .flatMap(PoolerSpec::access)
                         .orElseThrow()))

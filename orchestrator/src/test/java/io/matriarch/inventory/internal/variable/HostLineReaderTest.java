@@ -31,7 +31,7 @@ class HostLineReaderTest {
         assertThat(cluster(inventory, "orders")
                         .spec()
                         .settings()
-                        .around()
+                        .sidecars()
                         .names()
                         .orElse(List.of()))
                 .extracting(HostLine::toString)

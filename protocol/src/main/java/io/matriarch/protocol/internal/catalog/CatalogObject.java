@@ -33,12 +33,12 @@ public record CatalogObject(
     public static List<CatalogObject> absentIn(ClusterSettings settings) {
         var absent = new ArrayList<CatalogObject>();
         for (var spec : settings.databases()) {
-            var inside = spec.more().absent().orElse(Absent.NONE);
+            var inside = spec.detailsOrNone().absent().orElse(Absent.NONE);
             var database = Optional.of(spec.name());
             inside.extensions().reversed().forEach(name -> absent.add(named(Kind.EXTENSION, name, database)));
             inside.schemas().forEach(name -> absent.add(named(Kind.SCHEMA, name, database)));
         }
-        for (var farewell : settings.inside().farewells()) {
+        for (var farewell : settings.databaseSettings().farewells()) {
             var kind = switch (farewell.kind()) {
                 case DATABASE -> Kind.DATABASE;
                 case ROLE -> Kind.ROLE;

@@ -111,7 +111,7 @@ public record Condition(String code, SortedMap<String, String> values, String me
     }
 
     /** Its entry in {@link AgentReport#troubles}, without which 0.5.0 cannot read a report. */
-    public String trouble() {
+    public String legacyText() {
         return is(Code.ADVICE) ? AgentReport.ADVICE + message : message;
     }
 }

@@ -2,7 +2,7 @@ package io.matriarch.protocol.internal.defaults;
 
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.Origin;
+import io.matriarch.protocol.spec.PitrSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,7 +113,7 @@ public record DefaultParameters(ClusterSettings settings) {
 
     /** Those that take precedence over {@code pg_parameters}. */
     public Map<String, String> forced() {
-        return settings.inside().runsWorkers() ? Map.of() : Map.of(Origin.WORKERS, "0");
+        return settings.databaseSettings().runsWorkers() ? Map.of() : Map.of(PitrSource.WORKERS, "0");
     }
 
     /** These and the declared parameters on a typical server, to tell which of them a change affects. */

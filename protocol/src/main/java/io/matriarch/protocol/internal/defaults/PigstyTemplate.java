@@ -154,7 +154,7 @@ record PigstyTemplate(ClusterSettings settings, DefaultParameters.Server server)
     }
 
     private TuningSpec tuning() {
-        return settings.inside().tuning().orElse(TuningSpec.USUAL);
+        return settings.databaseSettings().tuning().orElse(TuningSpec.DEFAULT);
     }
 
     private int byKind(int oltp, int olap, int crit, int tiny) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param rebuilds the last of each member from before the cluster was registered; they are not recorded again
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record FoundHistory(Optional<GivenUp> givenUp, List<PastRebuild> rebuilds) {
+public record FoundHistory(Optional<DiscardableWal> givenUp, List<PastRebuild> rebuilds) {
 
     public FoundHistory {
         rebuilds = List.copyOf(rebuilds);

@@ -24,7 +24,7 @@ public record LastLeader(
         Epoch epoch,
         boolean writable,
         Optional<Timeline> ownTimeline,
-        GivenUp givenUp,
+        DiscardableWal givenUp,
         Optional<Lsn> unconfirmedFrom) {
 
     /** The same for a data directory that is a fresh clone. */

@@ -64,7 +64,7 @@ public record HostWork(
     }
 
     /** Whether it has ended, or waits for an operator. */
-    public boolean rests() {
+    public boolean awaitsOperator() {
         return phase == Phase.ENDED
                 || (phase == Phase.DRAINED
                         && (failure.isPresent()

@@ -88,7 +88,7 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
     }
 
     /** Another version always counts as different: a sample can miss a change, and amcheck sees only the present keys of B-trees. */
-    public List<String> ordersUnlike(Software primary) {
+    public List<String> sortOrderDifferences(Software primary) {
         var found = new ArrayList<String>();
         collations.forEach((name, own) -> {
             var theirs = primary.collations.getOrDefault(name, own);
@@ -105,9 +105,9 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
     }
 
     /** All differences, each as a predicate for the member's name. */
-    public List<String> unlike(Software primary) {
+    public List<String> differencesFrom(Software primary) {
         return Stream.concat(
-                        ordersUnlike(primary).stream(),
+                        sortOrderDifferences(primary).stream(),
                         missing.stream()
                                 .filter(what -> !primary.missing.contains(what))
                                 .map("lacks the %s"::formatted))
@@ -115,13 +115,13 @@ public record Software(SortedMap<String, Collation> collations, List<String> mis
     }
 
     /** The same against its own catalog, for data that come from a backup, another site or an earlier operating system. */
-    public List<String> unlikeItsData() {
+    public List<String> differencesFromItsData() {
         var found = new ArrayList<String>();
         collations.forEach((name, own) -> own.builtWith()
                 .ifPresent(
                         recorded -> found.add("has version %s of the collation %s, and indexes that were built with %s"
                                 .formatted(own.version(), name, recorded))));
-        found.addAll(unlike(NONE));
+        found.addAll(differencesFrom(NONE));
         return found;
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record JobOrders(
         List<SideJob> run,
-        List<Preparation> prepared,
+        List<JobPreparation> prepared,
         List<SideJob> prepare,
         boolean holdsExpiry,
         List<ArchiveHealth.DamagedBackup> damagedBackups) {

@@ -2,7 +2,7 @@ package io.matriarch.protocol.internal.job;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import java.util.Optional;
 
 /**
@@ -18,7 +18,7 @@ public record JobStatus(
         String phase,
         Optional<Integer> percent,
         Optional<JobResult> result,
-        Optional<Recovered> recovered) {
+        Optional<RecoveryProgress> recovered) {
 
     /** While no backup is being recovered. */
     public JobStatus(OperationId id, String phase, Optional<Integer> percent, Optional<JobResult> result) {

@@ -1,7 +1,7 @@
 package io.matriarch.protocol.internal.job;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.util.Optional;
 
 /**
@@ -11,4 +11,4 @@ import java.util.Optional;
  * @param checks whether the agent answers instead with what would make that restore fail before it copies a file
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record RestoreQuery(Restoration restoration, Optional<SideJob.Work> job, boolean checks) {}
+public record RestoreQuery(RestoreSpec restoration, Optional<SideJob.Work> job, boolean checks) {}

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.DrillSpec;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -55,5 +55,5 @@ public record SideJob(OperationId id, Work work, Instant startedAt) {
      * @param port absent for any free one
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
-    public record Branch(Optional<Restoration> restoration, Duration ttl, Optional<Integer> port) implements Work {}
+    public record Branch(Optional<RestoreSpec> restoration, Duration ttl, Optional<Integer> port) implements Work {}
 }

@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /**
  * One end of one control channel, for one thread. A delta is the line {@code +} and, separated by commas, how much each of the
- * {@link ReportFigures} has changed since the channel's last report; nothing stands for zero.
+ * {@link ReportNumbers} has changed since the channel's last report; nothing stands for zero.
  */
 public final class ReportDeltas {
 
@@ -48,7 +48,7 @@ public final class ReportDeltas {
         var to = figures(report);
         var values = to.iterator();
         if (from.size() != to.size()
-                || !new ReportFigures(_ -> values.next()).of(before).equals(report)) {
+                || !new ReportNumbers(_ -> values.next()).of(before).equals(report)) {
             return Optional.empty();
         }
         var changes = new ArrayList<String>();
@@ -61,7 +61,7 @@ public final class ReportDeltas {
 
     private static List<Long> figures(AgentReport report) {
         var figures = new ArrayList<Long>();
-        var _ = new ReportFigures(figure -> {
+        var _ = new ReportNumbers(figure -> {
                     figures.add(figure);
                     return figure;
                 })
@@ -72,7 +72,7 @@ public final class ReportDeltas {
     private AgentReport applied(String line) {
         var before = last.orElseThrow(() -> new IllegalArgumentException("a delta came before the first report"));
         var changes = List.of(line.substring(MARK.length()).split(",", -1)).iterator();
-        var report = new ReportFigures(figure -> {
+        var report = new ReportNumbers(figure -> {
                     if (!changes.hasNext()) {
                         throw new IllegalArgumentException("a delta has fewer figures than the last report");
                     }

@@ -106,15 +106,15 @@ public record SitePair(ClusterName peer, List<NodeAddress> hosts, int port, bool
         named.remove(NamedSetting.UPSTREAM_SLOT.key());
         // Database settings that become empty without the upstream must equal those of the inventory.
         return withUpstream(
-                settings.withNamed(named).withInterior(settings.inside()),
+                settings.withNamed(named).withInterior(settings.databaseSettings()),
                 of(settings)
                         .map(pair -> new UpstreamSpec(pair.hosts.getFirst(), pair.port))
-                        .or(settings.inside()::upstream)
+                        .or(settings.databaseSettings()::upstream)
                         .filter(_ -> record.role() != SiteRole.WRITABLE));
     }
 
     private static ClusterSettings withUpstream(ClusterSettings settings, Optional<UpstreamSpec> upstream) {
-        var inside = settings.inside();
+        var inside = settings.databaseSettings();
         return inside.upstream().equals(upstream) ? settings : settings.withInterior(inside.withUpstream(upstream));
     }
 

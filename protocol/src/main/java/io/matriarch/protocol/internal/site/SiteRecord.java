@@ -24,7 +24,7 @@ public record SiteRecord(long generation, SiteRole role, Optional<SiteToken> tok
         return settings.declared(NamedSetting.SITE_RECORD)
                 .flatMap(SiteRecord::parse)
                 .orElseGet(
-                        () -> of(0, settings.inside().upstream().isPresent() ? SiteRole.STANDBY : SiteRole.WRITABLE));
+                        () -> of(0, settings.databaseSettings().upstream().isPresent() ? SiteRole.STANDBY : SiteRole.WRITABLE));
     }
 
     /** Whether a site with this record forbids the other to write in that generation. On a tie neither may. */

@@ -21,7 +21,7 @@ public record SyncPolicy(boolean strict, Optional<Integer> nodeCount) {
 
     public static final SyncPolicy DEFAULT = new SyncPolicy(true, Optional.empty());
 
-    private static final Comparator<InstanceSpec> BEST_FIRST = Comparator.comparing(InstanceSpec::mayLead)
+    private static final Comparator<InstanceSpec> BEST_FIRST = Comparator.comparing(InstanceSpec::mayBePromoted)
             .thenComparingInt(standby -> standby.patroni().syncPriority())
             .reversed();
 
@@ -48,7 +48,7 @@ public record SyncPolicy(boolean strict, Optional<Integer> nodeCount) {
                 .toList();
         return standbys.stream()
                 .filter(standby -> best.contains(standby)
-                        || (standby.mayLead() && BEST_FIRST.compare(standby, best.getLast()) == 0))
+                        || (standby.mayBePromoted() && BEST_FIRST.compare(standby, best.getLast()) == 0))
                 .map(InstanceSpec::id)
                 .toList();
     }

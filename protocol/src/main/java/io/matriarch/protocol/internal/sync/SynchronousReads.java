@@ -43,15 +43,15 @@ public final class SynchronousReads {
     /** A sentence for each service that can miss a commit, with the cure. */
     public static List<String> staleServices(ClusterSettings settings, List<InstanceSpec> members) {
         var standbys = members.stream()
-                .filter(InstanceSpec::mayLead)
+                .filter(InstanceSpec::mayBePromoted)
                 .mapToInt(primary -> (int) members.stream()
-                        .filter(other -> !other.equals(primary) && other.mayAcknowledge())
+                        .filter(other -> !other.equals(primary) && other.mayBeSynchronous())
                         .count())
                 .max()
                 .orElse(0);
         var awaited = SyncPolicy.of(settings).acknowledgements(standbys);
         var isAsked = members.stream().anyMatch(member -> arePromised(member.settingsIn(settings)));
-        return settings.around().services().stream()
+        return settings.sidecars().services().stream()
                 .filter(service -> isAsked && awaited < standbys)
                 .filter(service -> CHECK.matcher(service.check()).matches())
                 .map(service ->

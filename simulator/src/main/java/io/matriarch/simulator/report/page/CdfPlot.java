@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Distribution;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
@@ -38,7 +38,7 @@ final class CdfPlot {
                         distribution,
                         axis,
                         boundMs,
-                        new Labels("RTO", "pg_rto", "write outage (log scale)", "share of outages", Words::millis))
+                        new Labels("RTO", "pg_rto", "write outage (log scale)", "share of outages", Units::millis))
                 .draw(page, axis.times());
     }
 
@@ -53,7 +53,7 @@ final class CdfPlot {
                                 "pg_rpo",
                                 "acknowledged WAL lost (log scale, zero at the left edge)",
                                 "share of outages",
-                                Words::bytes))
+                                Units::bytes))
                 .draw(page, axis.sizes());
     }
 
@@ -100,7 +100,7 @@ final class CdfPlot {
     private String description() {
         return "Across %s: median %s, 99th percentile %s, maximum %s. Limit set by %s: %s."
                 .formatted(
-                        Words.counted(distribution.count(), "outage"),
+                        Units.counted(distribution.count(), "outage"),
                         said(distribution.p50()),
                         said(distribution.p99()),
                         said(distribution.max()),

@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Report;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,7 @@ final class CoverageSection {
             Tables.open(page, title(group), "branch", "times", "trials");
             for (var row : taken) {
                 page.open("tr").leaf("th", name(group, row.branch()), "scope", "row");
-                Tables.numbers(page, Words.count(row.times()), Words.count(row.trials()));
+                Tables.numbers(page, Units.count(row.times()), Units.count(row.trials()));
                 page.close();
             }
             Tables.close(page);

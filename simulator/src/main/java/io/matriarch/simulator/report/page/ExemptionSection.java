@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Report;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.List;
 
 /** The exemptions that trials needed: known bugs, then limits of the design. */
@@ -35,9 +35,9 @@ final class ExemptionSection {
                     .leaf("th", "%d: %s".formatted(row.invariant(), row.reason()), "scope", "row", "class", "wide");
             Tables.numbers(
                     page,
-                    Words.count(row.times()),
-                    Words.count(row.trials()),
-                    row.mostLostBytes() == 0 ? "–" : Words.bytes(row.mostLostBytes()));
+                    Units.count(row.times()),
+                    Units.count(row.trials()),
+                    row.mostLostBytes() == 0 ? "–" : Units.bytes(row.mostLostBytes()));
             page.close();
         }
         Tables.close(page);

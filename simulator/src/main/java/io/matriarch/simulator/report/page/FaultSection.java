@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Report.FaultRow;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +31,7 @@ final class FaultSection {
                 .toList();
         if (!quiet.isEmpty()) {
             page.open("details")
-                    .leaf("summary", Words.counted(quiet.size(), "other kind") + " of fault led to no outage in scope");
+                    .leaf("summary", Units.counted(quiet.size(), "other kind") + " of fault led to no outage in scope");
             table(page, "Faults without an outage in scope", quiet);
             page.close();
         }
@@ -59,15 +59,15 @@ final class FaultSection {
                 Tables.numbers(page, "–", "–", "–");
             } else {
                 bar(page, row.rtoMax(), longest);
-                Tables.numbers(page, Words.millis(row.rtoP99()), Words.millis(row.rtoP50()));
+                Tables.numbers(page, Units.millis(row.rtoP99()), Units.millis(row.rtoP50()));
             }
             Tables.numbers(
                     page,
-                    Words.bytes(row.rpoMax()),
-                    Words.count(row.violations()),
-                    Words.count(row.outages()),
-                    Words.count(row.trials()),
-                    Words.count(row.excluded()));
+                    Units.bytes(row.rpoMax()),
+                    Units.count(row.violations()),
+                    Units.count(row.outages()),
+                    Units.count(row.trials()),
+                    Units.count(row.excluded()));
             page.close();
         }
         Tables.close(page);
@@ -77,7 +77,7 @@ final class FaultSection {
         var share = longest == 0 ? 0 : 100.0 * millis / longest;
         page.open("td", "class", "number inline")
                 .leaf("span", "", "class", "inline-bar", "style", String.format(Locale.ROOT, "width:%.1f%%", share))
-                .leaf("span", Words.millis(millis))
+                .leaf("span", Units.millis(millis))
                 .close();
     }
 }

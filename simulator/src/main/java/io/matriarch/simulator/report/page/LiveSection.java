@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Report;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 
 /** Real and simulated figures side by side. */
 final class LiveSection {
@@ -42,8 +42,8 @@ final class LiveSection {
     private static void side(Markup page, Report.Side side) {
         Tables.numbers(
                 page,
-                Words.millis(side.median()),
-                "%s to %s".formatted(Words.millis(side.least()), Words.millis(side.most())),
-                Words.count(side.trials()));
+                Units.millis(side.median()),
+                "%s to %s".formatted(Units.millis(side.least()), Units.millis(side.most())),
+                Units.count(side.trials()));
     }
 }

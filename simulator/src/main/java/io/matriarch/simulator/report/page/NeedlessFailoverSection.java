@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Report;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 
 /** What was done to clusters that were only slow. */
 final class NeedlessFailoverSection {
@@ -14,7 +14,7 @@ final class NeedlessFailoverSection {
         page.leaf(
                 "p",
                 "These trials had stalls of up to 5 s and no failure. Each change of primary and each killed process is a violation.");
-        Tables.open(page, "In " + Words.counted(needless.trials(), "trial"), "what", "count");
+        Tables.open(page, "In " + Units.counted(needless.trials(), "trial"), "what", "count");
         row(page, "trials with a needless failover", needless.trialsWithFailover());
         row(page, "changes of primary", needless.leaderChanges());
         row(page, "killed processes", needless.killedProcesses());
@@ -26,7 +26,7 @@ final class NeedlessFailoverSection {
 
     private static void row(Markup page, String name, long count) {
         page.open("tr").leaf("th", name, "scope", "row");
-        Tables.numbers(page, Words.count(count));
+        Tables.numbers(page, Units.count(count));
         page.close();
     }
 }

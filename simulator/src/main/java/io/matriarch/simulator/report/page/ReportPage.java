@@ -6,7 +6,7 @@ import io.matriarch.simulator.report.Distribution;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.Report.Status;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -94,33 +94,33 @@ public final class ReportPage {
         var rpo = report.rpo().allPerOutage();
         page.open("dl", "class", "tiles");
         if (rto.count() > 0) {
-            tile(page, "RTO p50", Words.millis(rto.p50()), "half of the outages are shorter");
-            tile(page, "RTO p99", Words.millis(rto.p99()), "of " + Words.counted(rto.count(), "outage"));
+            tile(page, "RTO p50", Units.millis(rto.p50()), "half of the outages are shorter");
+            tile(page, "RTO p99", Units.millis(rto.p99()), "of " + Units.counted(rto.count(), "outage"));
             tile(
                     page,
                     "RTO worst",
-                    Words.millis(rto.max()),
-                    "limit " + Words.millis(report.settings().pgRtoMs()));
+                    Units.millis(rto.max()),
+                    "limit " + Units.millis(report.settings().pgRtoMs()));
         }
         if (rpo.count() > 0) {
             tile(
                     page,
                     "RPO worst",
-                    Words.bytes(rpo.max()),
-                    "limit " + Words.bytes(report.settings().pgRpoBytes()));
+                    Units.bytes(rpo.max()),
+                    "limit " + Units.bytes(report.settings().pgRpoBytes()));
         }
         tile(
                 page,
                 "trials",
-                Words.count(report.run().trials()),
-                Words.rate(report.run().virtualHours()) + " virtual hours");
+                Units.count(report.run().trials()),
+                Units.rate(report.run().virtualHours()) + " virtual hours");
         var violated = report.violations().stream()
                 .mapToLong(Report.ViolationRow::trials)
                 .sum();
         tile(
                 page,
                 "violations",
-                Words.count(violated),
+                Units.count(violated),
                 "of %d invariants, checked at every event".formatted(Invariant.values().length));
         page.close();
     }
@@ -209,7 +209,7 @@ public final class ReportPage {
     private static void mark(Markup page, String name, long value, boolean isTime) {
         page.open("div")
                 .leaf("dt", name)
-                .leaf("dd", isTime ? Words.millis(value) : Words.bytes(value))
+                .leaf("dd", isTime ? Units.millis(value) : Units.bytes(value))
                 .close();
     }
 
@@ -233,7 +233,7 @@ public final class ReportPage {
                     .leaf("div", mutant.bug(), "class", "aside")
                     .close();
             page.leaf("td", caught ? "✓ caught" : mutant.exercised() ? "✗ survived" : "✗ no effect", "class", "status");
-            Tables.numbers(page, Words.count(mutant.seeds()));
+            Tables.numbers(page, Units.count(mutant.seeds()));
             page.leaf("td", mutant.by(), "class", "wide");
             page.close();
         }

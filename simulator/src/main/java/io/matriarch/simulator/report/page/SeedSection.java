@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Report;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.List;
 
 /** Violations, and the seeds worth a look, with commands to copy. */
@@ -18,7 +18,7 @@ final class SeedSection {
         for (var row : rows) {
             page.open("li", "class", "bad");
             page.leaf("h3", "Invariant %d: %s".formatted(row.invariant(), row.sentence()));
-            page.leaf("p", "%s, in %s.".formatted(kind(row), Words.counted(row.trials(), "trial")));
+            page.leaf("p", "%s, in %s.".formatted(kind(row), Units.counted(row.trials(), "trial")));
             page.leaf("p", "Seed %d: %s".formatted(row.seeds().getFirst(), row.example()));
             page.leaf(
                     "p",
@@ -86,10 +86,10 @@ final class SeedSection {
             page.open("tr").leaf("th", exclusion.reason(), "scope", "row", "class", "wide");
             Tables.numbers(
                     page,
-                    Words.count(exclusion.outages()),
-                    exclusion.outages() == 0 ? "–" : Words.millis(exclusion.longestMs()),
-                    Words.count(exclusion.losses()),
-                    exclusion.losses() == 0 ? "–" : Words.bytes(exclusion.mostBytes()));
+                    Units.count(exclusion.outages()),
+                    exclusion.outages() == 0 ? "–" : Units.millis(exclusion.longestMs()),
+                    Units.count(exclusion.losses()),
+                    exclusion.losses() == 0 ? "–" : Units.bytes(exclusion.mostBytes()));
             page.close();
         }
         Tables.close(page);

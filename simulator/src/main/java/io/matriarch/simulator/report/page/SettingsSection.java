@@ -2,7 +2,7 @@ package io.matriarch.simulator.report.page;
 
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Report;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.Locale;
 
 /** What was run, with what, and how to run it again. */
@@ -23,16 +23,16 @@ final class SettingsSection {
         fact(
                 page,
                 "trials",
-                Words.count(run.trials()) + (run.interrupted() ? " of " + Words.count(run.requested()) : ""));
-        fact(page, "virtual time", Words.rate(run.virtualHours()) + " hours");
+                Units.count(run.trials()) + (run.interrupted() ? " of " + Units.count(run.requested()) : ""));
+        fact(page, "virtual time", Units.rate(run.virtualHours()) + " hours");
         fact(
                 page,
                 "wall clock",
                 "%s, %s"
                         .formatted(
-                                Words.millis(Math.round(run.wallSeconds() * 1_000)), Words.counted(run.jobs(), "job")));
-        fact(page, "pg_rto", Words.millis(settings.pgRtoMs()));
-        fact(page, "pg_rpo", "%s, %s mode".formatted(Words.bytes(settings.pgRpoBytes()), settings.mode()));
+                                Units.millis(Math.round(run.wallSeconds() * 1_000)), Units.counted(run.jobs(), "job")));
+        fact(page, "pg_rto", Units.millis(settings.pgRtoMs()));
+        fact(page, "pg_rpo", "%s, %s mode".formatted(Units.bytes(settings.pgRpoBytes()), settings.mode()));
         fact(
                 page,
                 "clients",
@@ -42,14 +42,14 @@ final class SettingsSection {
                 "write rate per client",
                 settings.writeBytesPerSecond() == 0
                         ? "5 small transactions per second"
-                        : Words.bytes(settings.writeBytesPerSecond()) + "/s");
+                        : Units.bytes(settings.writeBytesPerSecond()) + "/s");
         fact(page, "heavy-tailed delays", settings.heavyTails() ? "up to 5 s" : "none");
         fact(page, "instances", settings.leastNodes() + " to " + settings.mostNodes());
         fact(
                 page,
                 "trial length",
                 "%s, faults until %s"
-                        .formatted(Words.millis(settings.trialMs()), Words.millis(settings.faultsUntilMs())));
+                        .formatted(Units.millis(settings.trialMs()), Units.millis(settings.faultsUntilMs())));
         fact(page, "calibration", settings.calibrationName());
         page.close();
         timings(page, settings);
@@ -66,7 +66,7 @@ final class SettingsSection {
         Tables.open(page, "Times derived from pg_rto", "what", "time");
         settings.timingsMs().forEach((name, millis) -> {
             page.open("tr").leaf("th", name, "scope", "row");
-            Tables.numbers(page, Words.millis(millis));
+            Tables.numbers(page, Units.millis(millis));
             page.close();
         });
         Tables.close(page);
@@ -86,6 +86,6 @@ final class SettingsSection {
     }
 
     private static String millis(double millis) {
-        return millis < 10 ? String.format(Locale.ROOT, "%.2f ms", millis) : Words.millis(Math.round(millis));
+        return millis < 10 ? String.format(Locale.ROOT, "%.2f ms", millis) : Units.millis(Math.round(millis));
     }
 }

@@ -3,7 +3,7 @@ package io.matriarch.simulator.report.page;
 import io.matriarch.html.Markup;
 import io.matriarch.simulator.report.Distribution;
 import io.matriarch.simulator.report.Report;
-import io.matriarch.simulator.report.Words;
+import io.matriarch.simulator.report.Units;
 import java.util.Locale;
 
 /** Where the time of an outage goes: a bar for the usual ones and for the longest, and quantiles of each part. */
@@ -40,7 +40,7 @@ final class TimeSection {
         page.close();
         page.open("dl", "class", "bars");
         for (var slice : rto.slices()) {
-            page.leaf("dt", "%s, %s".formatted(title(slice), Words.millis(slice.total())));
+            page.leaf("dt", "%s, %s".formatted(title(slice), Units.millis(slice.total())));
             page.open("dd", "class", "bar", "role", "img", "aria-label", said(slice));
             segment(page, "detect", slice.detect(), longest);
             segment(page, "fence", slice.fence(), longest);
@@ -53,10 +53,10 @@ final class TimeSection {
 
     private static String title(Report.Slice slice) {
         return switch (slice.name()) {
-            case "all" -> "Mean of all " + Words.counted(slice.outages(), "outage");
+            case "all" -> "Mean of all " + Units.counted(slice.outages(), "outage");
             case "worst" -> "The longest";
-            case "longest 1 %" -> "Mean of the longest " + Words.count(slice.outages());
-            default -> "Mean of the %s %s".formatted(Words.count(slice.outages()), slice.name());
+            case "longest 1 %" -> "Mean of the longest " + Units.count(slice.outages());
+            default -> "Mean of the %s %s".formatted(Units.count(slice.outages()), slice.name());
         };
     }
 
@@ -64,10 +64,10 @@ final class TimeSection {
         return "%s: detect %s, fence %s, promote %s, route %s"
                 .formatted(
                         title(slice),
-                        Words.millis(slice.detect()),
-                        Words.millis(slice.fence()),
-                        Words.millis(slice.promote()),
-                        Words.millis(slice.route()));
+                        Units.millis(slice.detect()),
+                        Units.millis(slice.fence()),
+                        Units.millis(slice.promote()),
+                        Units.millis(slice.route()));
     }
 
     private static void segment(Markup page, String part, long millis, long longest) {
@@ -77,13 +77,13 @@ final class TimeSection {
         var share = (double) millis / Math.max(1, longest);
         page.leaf(
                 "span",
-                share < ROOM_FOR_A_LABEL ? "" : Words.millis(millis),
+                share < ROOM_FOR_A_LABEL ? "" : Units.millis(millis),
                 "class",
                 part,
                 "style",
                 String.format(Locale.ROOT, "width:%.2f%%", share * 100),
                 "title",
-                part + " " + Words.millis(millis));
+                part + " " + Units.millis(millis));
     }
 
     private static void parts(Markup page, Report.Rto rto) {
@@ -100,11 +100,11 @@ final class TimeSection {
         page.open("tr").leaf("th", name, "scope", "row");
         Tables.numbers(
                 page,
-                Words.millis(distribution.p50()),
-                Words.millis(distribution.p90()),
-                Words.millis(distribution.p99()),
-                Words.millis(distribution.p999()),
-                Words.millis(distribution.max()));
+                Units.millis(distribution.p50()),
+                Units.millis(distribution.p90()),
+                Units.millis(distribution.p99()),
+                Units.millis(distribution.p999()),
+                Units.millis(distribution.max()));
         page.close();
     }
 }

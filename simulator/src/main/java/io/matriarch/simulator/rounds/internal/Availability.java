@@ -36,11 +36,11 @@ final class Availability {
                 .orElseThrow());
     }
 
-    static Optional<Violation> check(Duration outage, Duration limit) {
+    static Optional<RoundViolation> check(Duration outage, Duration limit) {
         return outage.compareTo(limit) <= 0
                 ? Optional.empty()
-                : Optional.of(new Violation(
-                        Violation.Check.OUTAGE,
+                : Optional.of(new RoundViolation(
+                        RoundViolation.Check.OUTAGE,
                         "no write was acknowledged for %d ms; the limit is %d ms"
                                 .formatted(outage.toMillis(), limit.toMillis())));
     }

@@ -14,7 +14,7 @@ final class DataChecks {
 
     private DataChecks() {}
 
-    static List<Violation> ofWrites(List<Ledger.Write> acknowledged, Set<Long> present, Discard discard) {
+    static List<RoundViolation> ofWrites(List<Ledger.Write> acknowledged, Set<Long> present, Discard discard) {
         // A server that acknowledges beside its successor is a second primary, which no operator asked for.
         var replaced = firstOfSuccessor(acknowledged, discard);
         var lost = acknowledged.stream()
@@ -30,11 +30,11 @@ final class DataChecks {
                 .toList();
     }
 
-    private static Stream<Violation> describe(List<Ledger.Write> writes, String state) {
+    private static Stream<RoundViolation> describe(List<Ledger.Write> writes, String state) {
         return writes.stream()
                 .limit(1)
-                .map(first -> new Violation(
-                        Violation.Check.ACKNOWLEDGED_WRITES,
+                .map(first -> new RoundViolation(
+                        RoundViolation.Check.ACKNOWLEDGED_WRITES,
                         "%d %s, ids %d to %d, the first from PostgreSQL %d on timeline %d"
                                 .formatted(
                                         writes.size(),
@@ -45,18 +45,18 @@ final class DataChecks {
                                         first.timeline())));
     }
 
-    static List<Violation> ofMembers(List<Member> members) {
+    static List<RoundViolation> ofMembers(List<Member> members) {
         var first = members.getFirst();
-        var found = new ArrayList<Violation>();
+        var found = new ArrayList<RoundViolation>();
         for (var member : members) {
             if (!member.contents().equals(first.contents())) {
-                found.add(new Violation(
-                        Violation.Check.EQUAL_CONTENTS,
+                found.add(new RoundViolation(
+                        RoundViolation.Check.EQUAL_CONTENTS,
                         "%s has %s; %s has %s"
                                 .formatted(member.name(), member.contents(), first.name(), first.contents())));
             }
             if (!member.damage().isEmpty()) {
-                found.add(new Violation(Violation.Check.AMCHECK, member.name() + ": " + member.damage()));
+                found.add(new RoundViolation(RoundViolation.Check.AMCHECK, member.name() + ": " + member.damage()));
             }
         }
         return found;

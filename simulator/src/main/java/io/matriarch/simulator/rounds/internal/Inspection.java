@@ -1,6 +1,6 @@
 package io.matriarch.simulator.rounds.internal;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,20 +11,20 @@ import java.util.stream.Collectors;
  *
  * @param discarded how many acknowledged writes are gone on request
  */
-public record Inspection(List<Violation> violations, int discarded) {
+public record Inspection(List<RoundViolation> violations, int discarded) {
 
     private static final Duration REPLAY_LIMIT = Duration.ofSeconds(60);
 
     /** No client may be writing. Afterwards the ledger no longer expects the discarded writes. */
-    public static Inspection of(List<Database> members, Ledger ledger, Discard discard, Time time)
+    public static Inspection of(List<Database> members, Ledger ledger, Discard discard, RealTime time)
             throws InterruptedException {
         var primaries = members.stream()
                 .filter(member -> member.query("select pg_is_in_recovery()").contains("f"))
                 .toList();
         if (primaries.size() != 1) {
-            var check = primaries.isEmpty() ? Violation.Check.STUCK : Violation.Check.EQUAL_CONTENTS;
+            var check = primaries.isEmpty() ? RoundViolation.Check.STUCK : RoundViolation.Check.EQUAL_CONTENTS;
             return new Inspection(
-                    List.of(new Violation(
+                    List.of(new RoundViolation(
                             check,
                             "expected one primary, found "
                                     + primaries.stream().map(Database::name).toList())),
@@ -42,8 +42,8 @@ public record Inspection(List<Violation> violations, int discarded) {
             if (time.await(REPLAY_LIMIT, () -> member.query(replayed).contains("t"))) {
                 read.add(new DataChecks.Member(member.name(), member.contents(), member.damage()));
             } else {
-                found.add(new Violation(
-                        Violation.Check.STUCK, "%s did not replay up to %s".formatted(member.name(), end)));
+                found.add(new RoundViolation(
+                        RoundViolation.Check.STUCK, "%s did not replay up to %s".formatted(member.name(), end)));
             }
         }
         found.addAll(DataChecks.ofMembers(read));

@@ -1,9 +1,9 @@
 package io.matriarch.simulator.rounds.internal;
 
 import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.trial.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,18 +21,18 @@ public final class OperationRounds {
     /** One round of each operation. */
     public static final Seeds ALL_OPERATIONS = new Seeds(1, Scenario.values().length);
 
-    private final Net net;
+    private final LabNetwork net;
     private final ClusterSettings settings;
-    private final Time time;
+    private final RealTime time;
     private final Consumer<String> progress;
     private final Consumer<String> results;
     private final RoundsReport report = new RoundsReport();
     private @Nullable Testbed current;
 
     /** @param results gets the lines of each round as it ends */
-    public OperationRounds(Net net, Duration rto, Time time, Consumer<String> progress, Consumer<String> results) {
+    public OperationRounds(LabNetwork net, Duration rto, RealTime time, Consumer<String> progress, Consumer<String> results) {
         this.net = net;
-        this.settings = ClusterSettings.defaults().withBounds(rto, 0);
+        this.settings = ClusterSettings.defaults().withRtoAndRpo(rto, 0);
         this.time = time;
         this.progress = progress;
         this.results = results;

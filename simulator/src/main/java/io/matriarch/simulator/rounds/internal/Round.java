@@ -1,7 +1,7 @@
 package io.matriarch.simulator.rounds.internal;
 
 import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import io.matriarch.simulator.lab.LabHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,11 +17,11 @@ final class Round {
 
     private final Testbed bed;
     private final RoundPlan plan;
-    private final Time time;
+    private final RealTime time;
     private final LabHost victim;
-    private final Progress progress;
-    private final Commands commands;
-    private final List<Violation> violations = new ArrayList<>();
+    private final RoundWaits progress;
+    private final RoundOperator commands;
+    private final List<RoundViolation> violations = new ArrayList<>();
     private final List<String> exits = new ArrayList<>();
     private String phase = RoundResult.NONE;
     private String fault = RoundResult.NONE;
@@ -45,8 +45,8 @@ final class Round {
             case SUBJECT -> subject;
             case STANDBY -> standbys.getFirst();
         };
-        progress = new Progress(bed, subject);
-        commands = new Commands(bed, plan, progress, subject);
+        progress = new RoundWaits(bed, subject);
+        commands = new RoundOperator(bed, plan, progress, subject);
     }
 
     RoundResult run() throws InterruptedException {
@@ -66,7 +66,7 @@ final class Round {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            violations.add(new Violation(Violation.Check.STUCK, failed.sentence()));
+            violations.add(new RoundViolation(RoundViolation.Check.STUCK, failed.sentence()));
         }
         return new RoundResult(
                 plan.seed(),
@@ -86,7 +86,7 @@ final class Round {
     private void operateWithFault() throws InterruptedException {
         var id = commands.start();
         progress.awaitEvent(plan.trigger());
-        time.rest(plan.delay());
+        time.sleep(plan.delay());
         var operations = bed.control.operations();
         var running = operations.stream()
                 .filter(operation -> operation.id().equals(id))
@@ -159,12 +159,12 @@ final class Round {
     }
 
     /** Writes go on when a standby is lost, so the host stays away for longer than a lease even then, unless the operation ends. */
-    private void keepHostAway(Time.Moment struck) throws InterruptedException {
+    private void keepHostAway(RealTime.Moment struck) throws InterruptedException {
         var beyondLease = bed.lab.settings().rto().dividedBy(2);
         while (outageSince(struck).compareTo(limit) <= 0
                 && bed.control.snapshot().isPresent()) {
             var now = time.ticker().nanos();
-            time.rest(RECENTLY);
+            time.sleep(RECENTLY);
             if (bed.ledger.hasWriteAfter(now) && (progress.isPast(struck, beyondLease) || progress.isIdle())) {
                 break;
             }
@@ -172,8 +172,8 @@ final class Round {
         if (outageSince(struck).compareTo(limit) > 0) {
             bed.control
                     .snapshot()
-                    .ifPresent(seen -> violations.add(new Violation(
-                            Violation.Check.OUTAGE,
+                    .ifPresent(seen -> violations.add(new RoundViolation(
+                            RoundViolation.Check.OUTAGE,
                             "with %s still away: %s; exits offered: %s"
                                     .formatted(
                                             victim,
@@ -195,8 +195,8 @@ final class Round {
                 throw new InstallationFailure(String.join("; ", stuck) + "; no exit is left");
             }
             exits.add(exit.get());
-            violations.add(new Violation(
-                    Violation.Check.STUCK,
+            violations.add(new RoundViolation(
+                    RoundViolation.Check.STUCK,
                     "%s; `%s` exited with %d"
                             .formatted(String.join("; ", stuck), exit.get(), commands.takeExit(exit.get()))));
         }
@@ -217,7 +217,7 @@ final class Round {
             bed.startPostgres(victim);
         }
         for (var host : bed.lab.hosts()) {
-            progress.await("the unmanaged server on " + host, () -> Progress.serves(host));
+            progress.await("the unmanaged server on " + host, () -> RoundWaits.serves(host));
         }
         progress.awaitWrite();
     }
@@ -239,7 +239,7 @@ final class Round {
         return new Writers(bed.lab.hosts().stream().map(bed::database).toList(), bed.ledger, time);
     }
 
-    private Duration outageSince(Time.Moment start) {
+    private Duration outageSince(RealTime.Moment start) {
         return Availability.outage(
                 bed.ledger.writes(), start.nanos(), time.ticker().nanos());
     }

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.rounds.internal;
 
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ record RoundPlan(long seed, Scenario scenario, String trigger, Duration delay, F
     static RoundPlan of(long seed) {
         var scenarios = List.of(Scenario.values());
         var scenario = scenarios.get(Math.floorMod(seed - 1, scenarios.size()));
-        var random = new Chance(seed).of("operations");
+        var random = new RandomSource(seed).of("operations");
         var faults = new ArrayList<>(List.of(Fault.values()));
         faults.addAll(List.of(Fault.HOST_CRASHED, Fault.HOST_CUT));
         if (scenario == Scenario.ADD) {

@@ -24,7 +24,7 @@ record RoundResult(
         int acknowledged,
         int discarded,
         Instant startedAt,
-        List<Violation> violations) {
+        List<RoundViolation> violations) {
 
     static final String NONE = "none";
 

@@ -2,12 +2,12 @@ package io.matriarch.simulator.rounds.internal;
 
 import io.matriarch.installation.InstallationFailure;
 import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Time;
-import io.matriarch.installation.Workplace;
+import io.matriarch.installation.RealTime;
+import io.matriarch.installation.WorkDirectory;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.Net;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,26 +24,26 @@ final class Testbed implements AutoCloseable {
     static final int HOSTS = 4;
 
     final Lab lab;
-    final Control control;
+    final OperatorClient control;
     final Software software;
     final Ledger ledger = new Ledger();
     Declaration declared;
 
-    private final Workplace versions;
+    private final WorkDirectory versions;
 
-    private Testbed(Lab lab, Software software, Workplace versions, Declaration declared) {
+    private Testbed(Lab lab, Software software, WorkDirectory versions, Declaration declared) {
         this.lab = lab;
         this.software = software;
         this.versions = versions;
         this.declared = declared;
-        control = new Control(lab);
+        control = new OperatorClient(lab);
     }
 
     static Testbed build(
-            Net net, ClusterSettings settings, Software software, Scenario first, Time time, Consumer<String> progress)
+            LabNetwork net, ClusterSettings settings, Software software, Scenario first, RealTime time, Consumer<String> progress)
             throws InterruptedException, IOException {
         // An upgrade looks for the new version beside the old one.
-        var versions = new Workplace(Files.createTempDirectory(Path.of("/tmp"), "matriarch-versions-"));
+        var versions = new WorkDirectory(Files.createTempDirectory(Path.of("/tmp"), "matriarch-versions-"));
         try {
             Files.setPosixFilePermissions(versions.root(), PosixFilePermissions.fromString("rwxr-xr-x"));
             for (var home : software.homes().entrySet()) {

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.rounds.internal;
 
-import io.matriarch.installation.Time;
+import io.matriarch.installation.RealTime;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,11 +17,11 @@ public final class Writers implements AutoCloseable {
             returning current_setting('server_version_num')::int / 10000, left(pg_walfile_name(pg_current_wal_lsn()), 8)""";
 
     private final Ledger ledger;
-    private final Time time;
+    private final RealTime time;
     private final List<Thread> threads;
     private volatile boolean closed;
 
-    public Writers(List<Database> members, Ledger ledger, Time time) {
+    public Writers(List<Database> members, Ledger ledger, RealTime time) {
         this.ledger = ledger;
         this.time = time;
         threads = members.stream()
@@ -36,7 +36,7 @@ public final class Writers implements AutoCloseable {
         try {
             while (!closed) {
                 writeUntilFailure(member);
-                time.rest(RETRY);
+                time.sleep(RETRY);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -47,11 +47,11 @@ public final class Writers implements AutoCloseable {
         try (var connection = member.connect(Duration.ofSeconds(5))) {
             while (!closed
                     && Database.column(connection, "select pg_is_in_recovery()").contains("t")) {
-                time.rest(RETRY);
+                time.sleep(RETRY);
             }
             while (!closed) {
                 write(connection);
-                time.rest(PACE);
+                time.sleep(PACE);
             }
         } catch (SQLException unknown) {
             // The write may or may not have been committed, so it is not in the ledger.

@@ -2,9 +2,9 @@ package io.matriarch.simulator.world.client;
 
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Workload;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class Clients {
     private final VirtualTime time;
     private final History history;
     private final Network network;
-    private final List<Server> servers;
+    private final List<WriteTarget> servers;
     private final List<Writer> writers = new ArrayList<>();
     private Optional<InstanceId> routed = Optional.empty();
     private long writes;
@@ -40,20 +40,20 @@ public final class Clients {
     /** @param servers all members, in the order in which they are tried */
     public Clients(
             VirtualTime time,
-            Chance chance,
+            RandomSource randomSource,
             Network network,
             History history,
-            List<Server> servers,
+            List<WriteTarget> servers,
             Workload workload) {
         this.time = time;
         this.history = history;
         this.network = network;
         this.servers = List.copyOf(servers);
         var pace = new WritePace(workload.writeBytesPerSecond());
-        writers.add(new Writer(this, chance.of("client 1"), Writer.Temper.FAITHFUL, pace));
-        writers.add(new Writer(this, chance.of("client 2"), Writer.Temper.RESTLESS, pace));
+        writers.add(new Writer(this, randomSource.of("client 1"), Writer.Stickiness.STICKY, pace));
+        writers.add(new Writer(this, randomSource.of("client 2"), Writer.Stickiness.RECONNECTING, pace));
         if (workload.localClient()) {
-            writers.add(new Writer(this, chance.of("local client"), Writer.Temper.LOCAL, pace));
+            writers.add(new Writer(this, randomSource.of("local client"), Writer.Stickiness.LOCAL, pace));
         }
     }
 
@@ -81,12 +81,12 @@ public final class Clients {
         return network;
     }
 
-    List<Server> servers() {
+    List<WriteTarget> servers() {
         return servers;
     }
 
-    void note(Happening happening) {
-        history.note(happening);
+    void note(TraceEvent traceEvent) {
+        history.note(traceEvent);
     }
 
     long nextWrite() {
@@ -97,7 +97,7 @@ public final class Clients {
     void reached(InstanceId instance) {
         if (routed.isEmpty() || !routed.get().equals(instance)) {
             routed = Optional.of(instance);
-            history.note(new Happening.Routed(routed));
+            history.note(new TraceEvent.Routed(routed));
         }
     }
 
@@ -105,7 +105,7 @@ public final class Clients {
     void lost(InstanceId instance) {
         if (routed.isPresent() && routed.get().equals(instance)) {
             routed = Optional.empty();
-            history.note(new Happening.Routed(routed));
+            history.note(new TraceEvent.Routed(routed));
         }
     }
 }

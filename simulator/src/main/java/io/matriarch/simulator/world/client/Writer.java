@@ -2,25 +2,25 @@ package io.matriarch.simulator.world.client;
 
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.util.random.RandomGenerator;
 
 /**
  * One client, with one write in flight at a time. To keep the event queue short, the next write's send time is fixed
- * when the previous write ends, a healthy server takes the fast path ({@link Foreseen}), and one timer serves all
+ * when the previous write ends, a healthy server takes the fast path ({@link FastPathWrite}), and one timer serves all
  * timeouts.
  */
 final class Writer {
 
     /** Whether a client closes a working connection. */
-    enum Temper {
+    enum Stickiness {
         /** Never. */
-        FAITHFUL,
+        STICKY,
         /** Every few writes, to reconnect to a random member. */
-        RESTLESS,
+        RECONNECTING,
         /** Never; and it runs on the host of the server it writes to, so no partition separates the two. */
         LOCAL
     }
@@ -41,19 +41,19 @@ final class Writer {
     /** After a timeout a member is avoided for the sum of its timeouts since its last answer, up to this limit. */
     private static final long MOST_AVOID_NANOS = 3_000 * MILLI;
 
-    private static final int RESTLESS_AFTER = 5;
+    private static final int RECONNECT_AFTER_WRITES = 5;
 
     private final Clients clients;
     private final VirtualTime time;
     private final Network network;
     private final RandomGenerator random;
-    private final Temper temper;
+    private final Stickiness stickiness;
     private final WritePace pace;
     private final long[] avoidUntilNanos;
-    private final int[] silences;
+    private final int[] timeouts;
     private int target;
     private boolean connected;
-    private int sinceRestless;
+    private int writesSinceReconnect;
     private long lastSuccessNanos;
 
     /** The number of the write in flight; 0 if there is none. */
@@ -61,20 +61,20 @@ final class Writer {
 
     private long sentNanos;
 
-    Writer(Clients clients, RandomGenerator random, Temper temper, WritePace pace) {
+    Writer(Clients clients, RandomGenerator random, Stickiness stickiness, WritePace pace) {
         this.pace = pace;
         this.clients = clients;
         this.time = clients.time();
         this.network = clients.network();
         this.random = random;
-        this.temper = temper;
+        this.stickiness = stickiness;
         this.avoidUntilNanos = new long[clients.servers().size()];
-        this.silences = new int[avoidUntilNanos.length];
+        this.timeouts = new int[avoidUntilNanos.length];
     }
 
     /** The client's host while it writes to {@code server}. */
-    private Place place(Server server) {
-        return temper == Temper.LOCAL ? server.place() : Place.CLIENTS;
+    private NetworkHost place(WriteTarget server) {
+        return stickiness == Stickiness.LOCAL ? server.place() : NetworkHost.CLIENTS;
     }
 
     void begin() {
@@ -93,10 +93,10 @@ final class Writer {
         var server = clients.servers().get(target);
         // A new connection needs a round trip before the write can be sent.
         var ways = connected ? 1 : 3;
-        var way = network.way(place(server), server.place());
+        var way = network.route(place(server), server.place());
         var arrives = sent + way.drawNanos() * ways;
         var inbox = new Inbox(this, server, mine, sent);
-        if (!Foreseen.send(inbox, bytes, arrives, way, network.way(server.place(), place(server)))) {
+        if (!FastPathWrite.send(inbox, bytes, arrives, way, network.route(server.place(), place(server)))) {
             time.at(arrives, () -> arrive(inbox, bytes));
         }
     }
@@ -114,7 +114,7 @@ final class Writer {
     }
 
     /** Carries the answer to one write to its client. */
-    record Inbox(Writer writer, Server server, long write, long sentNanos) implements Server.Answers {
+    record Inbox(Writer writer, WriteTarget server, long write, long sentNanos) implements WriteTarget.Answers {
 
         @Override
         public void committed(Timeline timeline, Lsn end) {
@@ -156,15 +156,15 @@ final class Writer {
     private void onCommitted(Inbox inbox, Timeline timeline, Lsn end) {
         var instance = inbox.server().instance();
         connected = true;
-        silences[target] = 0;
+        timeouts[target] = 0;
         lastSuccessNanos = time.nowNanos();
-        var local = temper == Temper.LOCAL;
+        var local = stickiness == Stickiness.LOCAL;
         if (!local) {
             clients.reached(instance);
         }
-        clients.note(new Happening.WriteAcknowledged(inbox.write(), instance, timeline, end, inbox.sentNanos(), local));
-        if (temper == Temper.RESTLESS && ++sinceRestless == RESTLESS_AFTER) {
-            sinceRestless = 0;
+        clients.note(new TraceEvent.WriteAcknowledged(inbox.write(), instance, timeline, end, inbox.sentNanos(), local));
+        if (stickiness == Stickiness.RECONNECTING && ++writesSinceReconnect == RECONNECT_AFTER_WRITES) {
+            writesSinceReconnect = 0;
             connected = false;
             target = random.nextInt(avoidUntilNanos.length) - 1;
             moveOn();
@@ -176,17 +176,17 @@ final class Writer {
     }
 
     private void onRefused(Inbox inbox, String why) {
-        clients.note(new Happening.WriteFailed(inbox.write(), why, inbox.sentNanos()));
+        clients.note(new TraceEvent.WriteFailed(inbox.write(), why, inbox.sentNanos()));
         goElsewhere();
     }
 
     private void onBroken(Inbox inbox, String why) {
-        clients.note(new Happening.WriteUnknown(inbox.write(), why, inbox.sentNanos()));
+        clients.note(new TraceEvent.WriteUnknown(inbox.write(), why, inbox.sentNanos()));
         goElsewhere();
     }
 
     private void goElsewhere() {
-        if (connected && temper != Temper.LOCAL) {
+        if (connected && stickiness != Stickiness.LOCAL) {
             clients.lost(clients.servers().get(target).instance());
         }
         connected = false;
@@ -214,9 +214,9 @@ final class Writer {
             return;
         }
         if (sentNanos + TIMEOUT_NANOS <= time.nowNanos()) {
-            clients.note(new Happening.WriteUnknown(write, "timed out", sentNanos));
-            silences[target]++;
-            avoidUntilNanos[target] = time.nowNanos() + Math.min(MOST_AVOID_NANOS, silences[target] * TIMEOUT_NANOS);
+            clients.note(new TraceEvent.WriteUnknown(write, "timed out", sentNanos));
+            timeouts[target]++;
+            avoidUntilNanos[target] = time.nowNanos() + Math.min(MOST_AVOID_NANOS, timeouts[target] * TIMEOUT_NANOS);
             goElsewhere();
         }
         time.at(sentNanos + TIMEOUT_NANOS, this::watch);

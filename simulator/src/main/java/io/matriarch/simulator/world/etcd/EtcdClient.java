@@ -2,10 +2,10 @@ package io.matriarch.simulator.world.etcd;
 
 import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
-import io.matriarch.lease.LeaseStep;
-import io.matriarch.simulator.time.Ticket;
+import io.matriarch.lease.EtcdStep;
+import io.matriarch.simulator.time.ScheduledEvent;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,27 +26,27 @@ final class EtcdClient {
     /** One in this many lost requests is retransmitted and arrives late. More would only slow trials down. */
     private static final int LATE_ONE_IN = 4;
 
-    private static final Place[] MEMBERS = {Place.ofEtcd(1), Place.ofEtcd(2), Place.ofEtcd(3)};
+    private static final NetworkHost[] MEMBERS = {NetworkHost.ofEtcd(1), NetworkHost.ofEtcd(2), NetworkHost.ofEtcd(3)};
 
     private final VirtualEtcd etcd;
-    private final Network.Way[] there = new Network.Way[MEMBERS.length];
-    private final Network.Way[] back = new Network.Way[MEMBERS.length];
+    private final Network.Route[] there = new Network.Route[MEMBERS.length];
+    private final Network.Route[] back = new Network.Route[MEMBERS.length];
     private final boolean[] connected = new boolean[MEMBERS.length];
     private final ArrayDeque<Runnable> postponed = new ArrayDeque<>();
     private int preferred;
     private boolean gone;
     private boolean frozen;
 
-    EtcdClient(VirtualEtcd etcd, Place from) {
+    EtcdClient(VirtualEtcd etcd, NetworkHost from) {
         this.etcd = etcd;
         for (var member = 0; member < MEMBERS.length; member++) {
-            there[member] = etcd.network.way(from, MEMBERS[member]);
-            back[member] = etcd.network.way(MEMBERS[member], from);
+            there[member] = etcd.network.route(from, MEMBERS[member]);
+            back[member] = etcd.network.route(MEMBERS[member], from);
         }
     }
 
     /** The member that answered last. */
-    Place preferred() {
+    NetworkHost preferred() {
         return MEMBERS[preferred];
     }
 
@@ -61,20 +61,20 @@ final class EtcdClient {
     }
 
     /** Runs the steps of a protocol, with a deadline of {@code end}. */
-    <R> void run(LeaseStep<R> step, long end, Consumer<R> done) {
+    <R> void run(EtcdStep<R> step, long end, Consumer<R> done) {
         switch (step) {
-            case LeaseStep.Done<R>(var result) -> done.accept(result);
-            case LeaseStep.Transact<R>(var transaction, var then) ->
+            case EtcdStep.Done<R>(var result) -> done.accept(result);
+            case EtcdStep.Transact<R>(var transaction, var then) ->
                 ask(
                         end,
                         writes(transaction),
                         () -> etcd.transact(transaction),
                         reply -> run(then.apply(reply), end, done));
-            case LeaseStep.Grant<R>(var ttl, var then) ->
+            case EtcdStep.Grant<R>(var ttl, var then) ->
                 ask(end, false, () -> etcd.grant(ttl.toSeconds()), reply -> run(then.apply(reply), end, done));
-            case LeaseStep.KeepAlive<R>(var leaseId, var read, var then) ->
+            case EtcdStep.KeepAlive<R>(var leaseId, var read, var then) ->
                 ask(end, true, () -> etcd.keepAlive(leaseId, read), reply -> run(then.apply(reply), end, done));
-            case LeaseStep.Revoke<R>(var leaseId, var then) ->
+            case EtcdStep.Revoke<R>(var leaseId, var then) ->
                 ask(end, true, () -> etcd.revoke(leaseId), reply -> run(then.apply(reply), end, done));
         }
     }
@@ -131,7 +131,7 @@ final class EtcdClient {
             var left = endNanos - etcd.time.nowNanos();
             if (turn == MEMBERS.length || left <= 0) {
                 then.accept(
-                        new EtcdReply.Silence<>(turn == 0 ? "timed out before any endpoint was tried" : "timed out"));
+                        new EtcdReply.NoAnswer<>(turn == 0 ? "timed out before any endpoint was tried" : "timed out"));
                 return;
             }
             var limitNanos = etcd.time.nowNanos() + left / (MEMBERS.length - turn);
@@ -140,13 +140,13 @@ final class EtcdClient {
     }
 
     /** One request to one member. It usually takes two events: the execution, and the arrival of the reply. */
-    private final class Attempt<A> implements VirtualEtcd.Taken {
+    private final class Attempt<A> implements VirtualEtcd.ReceivedCall {
 
         private final Call<A> call;
         private final int member;
         private final long limitNanos;
         private final long workNanos = etcd.calibration.etcd().drawNanos(etcd.random) / 2;
-        private @Nullable Ticket limit;
+        private @Nullable ScheduledEvent limit;
         private boolean over;
         private int retransmissions;
 
@@ -242,11 +242,11 @@ final class EtcdClient {
 
         private void waitUntilLimit() {
             if (limit == null && !over) {
-                limit = etcd.time.at(Math.max(limitNanos, etcd.time.nowNanos()), () -> inProcess(this::giveUp));
+                limit = etcd.time.at(Math.max(limitNanos, etcd.time.nowNanos()), () -> inProcess(this::timeOut));
             }
         }
 
-        private void giveUp() {
+        private void timeOut() {
             if (over) {
                 return;
             }

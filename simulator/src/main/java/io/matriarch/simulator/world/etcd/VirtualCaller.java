@@ -1,9 +1,9 @@
 package io.matriarch.simulator.world.etcd;
 
 import io.matriarch.lease.EtcdCaller;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.lease.WatchRule;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,19 +14,19 @@ import java.util.function.Consumer;
 public final class VirtualCaller implements EtcdCaller {
 
     private final VirtualEtcd etcd;
-    private final Place from;
+    private final NetworkHost from;
     private final EtcdClient client;
     private final List<KeyWatch> watches = new ArrayList<>();
 
-    VirtualCaller(VirtualEtcd etcd, Place from) {
+    VirtualCaller(VirtualEtcd etcd, NetworkHost from) {
         this.etcd = etcd;
         this.from = from;
         this.client = new EtcdClient(etcd, from);
     }
 
     @Override
-    public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
-        client.run(step, etcd.time.nowNanos() + patience.toNanos(), done);
+    public <R> void call(EtcdStep<R> step, Duration timeout, Consumer<R> done) {
+        client.run(step, etcd.time.nowNanos() + timeout.toNanos(), done);
     }
 
     @Override
@@ -52,7 +52,7 @@ public final class VirtualCaller implements EtcdCaller {
 
         private final List<String> keys;
         private final Runnable changed;
-        private Optional<Place> member = Optional.empty();
+        private Optional<NetworkHost> member = Optional.empty();
         private int unanswered;
 
         private KeyWatch(List<String> keys, Runnable changed) {

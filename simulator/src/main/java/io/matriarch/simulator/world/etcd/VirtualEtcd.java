@@ -5,15 +5,15 @@ import io.matriarch.lease.EtcdReply;
 import io.matriarch.lease.EtcdTransaction;
 import io.matriarch.lease.LeaderKeys;
 import io.matriarch.lease.LeaderWatch;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An etcd of three members on {@link Place#ofEtcd}, with a linearizable store. The members always reach each other; a
+ * An etcd of three members on {@link NetworkHost#ofEtcd}, with a linearizable store. The members always reach each other; a
  * caller reaches etcd if it reaches any of them. While etcd is frozen or has no leader it accepts calls without
  * answering. Afterwards it may still execute calls that timed out long ago.
  */
@@ -48,10 +48,10 @@ public final class VirtualEtcd {
 
     final List<VirtualCaller.KeyWatch> keyWatches = new ArrayList<>();
 
-    private final Store store;
-    private final Leases leases;
+    private final EtcdStore store;
+    private final EtcdLeases leases;
     private final List<Stream> streams = new ArrayList<>();
-    private final ArrayDeque<Taken> taken = new ArrayDeque<>();
+    private final ArrayDeque<ReceivedCall> taken = new ArrayDeque<>();
 
     private boolean frozen;
     private boolean withoutQuorum;
@@ -59,17 +59,17 @@ public final class VirtualEtcd {
     private boolean electionDue;
     private double ambiguity;
 
-    public VirtualEtcd(VirtualTime time, Chance chance, Calibration calibration, Network network, History history) {
+    public VirtualEtcd(VirtualTime time, RandomSource randomSource, Calibration calibration, Network network, History history) {
         this.time = time;
-        this.random = chance.of("etcd");
+        this.random = randomSource.of("etcd");
         this.calibration = calibration;
         this.network = network;
-        this.store = new Store(history, this::tellStreams, key -> keyWatches.forEach(watch -> watch.written(key)));
-        this.leases = new Leases(time, random, this::works, id -> store.release(id, "expired"));
+        this.store = new EtcdStore(history, this::tellStreams, key -> keyWatches.forEach(watch -> watch.written(key)));
+        this.leases = new EtcdLeases(time, random, this::works, id -> store.release(id, "expired"));
     }
 
     /** A call that a member has received. */
-    interface Taken {
+    interface ReceivedCall {
         /** Whether it has timed out at its caller. */
         boolean isAbandoned();
 
@@ -96,35 +96,35 @@ public final class VirtualEtcd {
     // For callers
 
     /** The calls of an agent on {@code from}. An agent that is started again needs another. */
-    public VirtualLease lease(Place from, InstanceId self, String namespace) {
-        attend(LeaderKeys.of(namespace, self.cluster()));
+    public VirtualLease lease(NetworkHost from, InstanceId self, String namespace) {
+        observe(LeaderKeys.of(namespace, self.cluster()));
         return new VirtualLease(this, from, self, namespace);
     }
 
     /** The view of an orchestrator on {@code from}. */
-    public LeaderWatch watch(Place from) {
+    public LeaderWatch watch(NetworkHost from) {
         return new VirtualLeaderWatch(this, from);
     }
 
     /** The calls of one process on {@code from} for the decider key. */
-    public VirtualCaller caller(Place from) {
+    public VirtualCaller caller(NetworkHost from) {
         return new VirtualCaller(this, from);
     }
 
     /** Whether a call from there would be answered now. */
-    public boolean answers(Place from) {
+    public boolean answers(NetworkHost from) {
         return works()
-                && IntStream.rangeClosed(1, MEMBERS).anyMatch(member -> network.connects(from, Place.ofEtcd(member)));
+                && IntStream.rangeClosed(1, MEMBERS).anyMatch(member -> network.connects(from, NetworkHost.ofEtcd(member)));
     }
 
     /** A transaction that takes no time, for a caller that blocks. */
-    public EtcdReply<EtcdTransaction.Answer> transactNow(Place from, EtcdTransaction transaction) {
-        return answers(from) ? transact(transaction) : new EtcdReply.Silence<>("timed out");
+    public EtcdReply<EtcdTransaction.Answer> transactNow(NetworkHost from, EtcdTransaction transaction) {
+        return answers(from) ? transact(transaction) : new EtcdReply.NoAnswer<>("timed out");
     }
 
     /** A member of Patroni renews the leader key, or acquires it if it is free. Returns whether it holds it. */
     public boolean leadAsPatroni(LeaderKeys keys, InstanceId member, Duration ttl) {
-        attend(keys);
+        observe(keys);
         if (holder().isEmpty()) {
             store.takeAsPatroni(member.value(), leases.grant(ttl.toSeconds()));
         }
@@ -248,8 +248,8 @@ public final class VirtualEtcd {
 
     // For the simulated clients of etcd
 
-    void attend(LeaderKeys keys) {
-        store.attend(keys);
+    void observe(LeaderKeys keys) {
+        store.observe(keys);
     }
 
     /** How many members leave a new call unanswered: none, the first, or all. */
@@ -261,7 +261,7 @@ public final class VirtualEtcd {
     }
 
     /** A member has received a call. Returns false when it cannot be carried out yet. */
-    boolean take(Taken call) {
+    boolean take(ReceivedCall call) {
         if (works()) {
             call.carryOut();
             return true;
@@ -284,13 +284,13 @@ public final class VirtualEtcd {
         return new EtcdReply.Answer<>(leases.grant(seconds));
     }
 
-    EtcdReply<LeaseStep.Beat> keepAlive(long leaseId, EtcdTransaction read) {
+    EtcdReply<EtcdStep.KeepAliveResult> keepAlive(long leaseId, EtcdTransaction read) {
         var remaining = leases.keepAlive(leaseId);
         return switch (transact(read)) {
             case EtcdReply.Answer<EtcdTransaction.Answer>(var answer) ->
-                new EtcdReply.Answer<>(new LeaseStep.Beat(remaining, answer));
+                new EtcdReply.Answer<>(new EtcdStep.KeepAliveResult(remaining, answer));
             case EtcdReply.NoSuchLease<EtcdTransaction.Answer>(var why) -> new EtcdReply.NoSuchLease<>(why);
-            case EtcdReply.Silence<EtcdTransaction.Answer>(var why) -> new EtcdReply.Silence<>(why);
+            case EtcdReply.NoAnswer<EtcdTransaction.Answer>(var why) -> new EtcdReply.NoAnswer<>(why);
         };
     }
 

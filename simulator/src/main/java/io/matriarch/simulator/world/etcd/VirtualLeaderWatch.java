@@ -8,8 +8,8 @@ import io.matriarch.lease.LeaderTransactions;
 import io.matriarch.lease.LeaderWatch;
 import io.matriarch.lease.WatchRule;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.simulator.time.Ticket;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.time.ScheduledEvent;
+import io.matriarch.simulator.world.NetworkHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class VirtualLeaderWatch implements LeaderWatch {
 
     private final VirtualEtcd etcd;
-    private final Place from;
+    private final NetworkHost from;
     private final EtcdClient client;
     private final List<Watch> running = new ArrayList<>();
 
-    VirtualLeaderWatch(VirtualEtcd etcd, Place from) {
+    VirtualLeaderWatch(VirtualEtcd etcd, NetworkHost from) {
         this.etcd = etcd;
         this.from = from;
         this.client = new EtcdClient(etcd, from);
@@ -36,7 +36,7 @@ final class VirtualLeaderWatch implements LeaderWatch {
     public Subscription watch(
             ClusterName cluster, String namespace, List<String> declaredEndpoints, Consumer<LeaderKey> listener) {
         var keys = LeaderKeys.of(namespace, cluster);
-        etcd.attend(keys);
+        etcd.observe(keys);
         var watch = new Watch(new LeaderTransactions(keys).read(), listener);
         running.add(watch);
         watch.look();
@@ -54,7 +54,7 @@ final class VirtualLeaderWatch implements LeaderWatch {
         private final EtcdTransaction read;
         private final Consumer<LeaderKey> listener;
         private @Nullable Changes stream;
-        private @Nullable Ticket poll;
+        private @Nullable ScheduledEvent poll;
         private long answeredNanos = etcd.time.nowNanos();
         private long questionedNanos;
         private boolean looking;
@@ -98,7 +98,7 @@ final class VirtualLeaderWatch implements LeaderWatch {
         private void look() {
             looking = true;
             nudged = false;
-            var end = etcd.time.nowNanos() + WatchRule.PATIENCE.toNanos();
+            var end = etcd.time.nowNanos() + WatchRule.POLL_TIMEOUT.toNanos();
             client.ask(end, false, () -> etcd.transact(read), this::looked);
         }
 
@@ -108,7 +108,7 @@ final class VirtualLeaderWatch implements LeaderWatch {
                 return;
             }
             var now = etcd.time.nowNanos();
-            WatchRule.told(reply, now - answeredNanos).ifPresent(listener);
+            WatchRule.toReport(reply, now - answeredNanos).ifPresent(listener);
             if (reply instanceof EtcdReply.Answer) {
                 answeredNanos = now;
                 keepStream(now);
@@ -145,13 +145,13 @@ final class VirtualLeaderWatch implements LeaderWatch {
     /** A stream from one member. */
     private final class Changes implements VirtualEtcd.Stream {
 
-        private final Place member;
+        private final NetworkHost member;
         private final Runnable onChange;
         private boolean silent;
         private boolean ended;
         private int unanswered;
 
-        Changes(Place member, Runnable onChange) {
+        Changes(NetworkHost member, Runnable onChange) {
             this.member = member;
             this.onChange = onChange;
         }

@@ -7,21 +7,21 @@ import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.lease.LeaseProtocol;
 import io.matriarch.protocol.agent.LeaseTimings;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /** One agent's calls of etcd: production's steps, carried out in virtual time. */
 public final class VirtualLease {
 
-    private static final Duration PUBLISHING_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(2);
 
     private final VirtualEtcd etcd;
     private final EtcdClient client;
     private final LeaseProtocol protocol;
     private boolean publishing;
 
-    VirtualLease(VirtualEtcd etcd, Place from, InstanceId self, String namespace) {
+    VirtualLease(VirtualEtcd etcd, NetworkHost from, InstanceId self, String namespace) {
         this.etcd = etcd;
         this.client = new EtcdClient(etcd, from);
         this.protocol = new LeaseProtocol(namespace, self);
@@ -29,7 +29,7 @@ public final class VirtualLease {
 
     /** Makes the call. {@code done} is called later, within the production timeout. */
     public void call(LeaseCall call, LeaseTimings timings, Consumer<LeaseAnswer> done) {
-        var end = etcd.time.nowNanos() + LeaseCaller.patience(call, timings).toNanos();
+        var end = etcd.time.nowNanos() + LeaseCaller.timeout(call, timings).toNanos();
         switch (call) {
             case LeaseCall.RecordStandbys(var handle, var next, var seen) ->
                 client.run(
@@ -67,7 +67,7 @@ public final class VirtualLease {
             return;
         }
         publishing = true;
-        client.run(protocol.publish(publication), etcd.time.nowNanos() + PUBLISHING_PATIENCE.toNanos(), taken -> {
+        client.run(protocol.publish(publication), etcd.time.nowNanos() + PUBLISH_TIMEOUT.toNanos(), taken -> {
             publishing = false;
             done.accept(taken);
         });

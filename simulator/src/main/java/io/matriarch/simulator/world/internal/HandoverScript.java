@@ -7,7 +7,7 @@ import io.matriarch.node.NodeProfile;
 import io.matriarch.protocol.agent.TakeoverPlan;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
 import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class HandoverScript implements HandoverHosts {
     private static final Duration CALL = Duration.ofMillis(100);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
 
-    private final Place from;
+    private final NetworkHost from;
     private final Network network;
     private final VirtualEtcd etcd;
     private final VirtualPatroni patroni;
@@ -28,7 +28,7 @@ final class HandoverScript implements HandoverHosts {
     private Duration elapsed = Duration.ZERO;
 
     HandoverScript(
-            Place from, Network network, VirtualEtcd etcd, VirtualPatroni patroni, Function<InstanceId, Node> nodes) {
+            NetworkHost from, Network network, VirtualEtcd etcd, VirtualPatroni patroni, Function<InstanceId, Node> nodes) {
         this.from = from;
         this.network = network;
         this.etcd = etcd;

@@ -4,7 +4,7 @@ import io.matriarch.cluster.HandoverProgress;
 import io.matriarch.cluster.HandoverWork;
 import io.matriarch.handover.HandoverSteps;
 import io.matriarch.lease.EtcdCaller;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.Secret;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -12,7 +12,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
 import io.matriarch.simulator.world.node.Node;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class VirtualHandover implements HandoverWork {
     private boolean gone;
 
     public VirtualHandover(
-            Place from,
+            NetworkHost from,
             VirtualTime time,
             Network network,
             VirtualEtcd etcd,
@@ -65,14 +65,14 @@ public final class VirtualHandover implements HandoverWork {
         });
     }
 
-    private record BlockingEtcd(VirtualEtcd etcd, Place from) implements EtcdCaller {
+    private record BlockingEtcd(VirtualEtcd etcd, NetworkHost from) implements EtcdCaller {
         @Override
-        public <R> void call(LeaseStep<R> step, Duration patience, Consumer<R> done) {
+        public <R> void call(EtcdStep<R> step, Duration timeout, Consumer<R> done) {
             switch (step) {
-                case LeaseStep.Done<R>(var result) -> done.accept(result);
-                case LeaseStep.Transact<R>(var transaction, var then) ->
-                    call(then.apply(etcd.transactNow(from, transaction)), patience, done);
-                case LeaseStep.Grant<R> _, LeaseStep.KeepAlive<R> _, LeaseStep.Revoke<R> _ ->
+                case EtcdStep.Done<R>(var result) -> done.accept(result);
+                case EtcdStep.Transact<R>(var transaction, var then) ->
+                    call(then.apply(etcd.transactNow(from, transaction)), timeout, done);
+                case EtcdStep.Grant<R> _, EtcdStep.KeepAlive<R> _, EtcdStep.Revoke<R> _ ->
                     throw new UnsupportedOperationException("a handover holds no lease");
             }
         }

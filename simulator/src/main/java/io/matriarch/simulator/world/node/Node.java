@@ -1,21 +1,21 @@
 package io.matriarch.simulator.world.node;
 
 import io.matriarch.agent.AgentState;
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.agent.identity.Identity;
-import io.matriarch.lease.LeaseStep;
+import io.matriarch.lease.EtcdStep;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
 import io.matriarch.simulator.world.internal.HandoverFiles;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
@@ -40,7 +40,7 @@ public final class Node {
     private static final Duration BETWEEN_IDENTITY_CHECKS = Duration.ofSeconds(5);
     private static final Duration RESTART_AFTER = Duration.ofMillis(500);
 
-    private final Host host;
+    private final AgentEnvironment host;
     private final HandoverFiles handover = new HandoverFiles();
     private final NodeAddress address;
     private final VirtualTime time;
@@ -70,7 +70,7 @@ public final class Node {
             InstanceId instance,
             NodeAddress address,
             VirtualTime time,
-            Chance chance,
+            RandomSource randomSource,
             Calibration calibration,
             Network network,
             VirtualPostgres postgres,
@@ -79,16 +79,16 @@ public final class Node {
             History history) {
         this.address = address;
         this.time = time;
-        var random = chance.of("node " + instance);
+        var random = randomSource.of("node " + instance);
         // Each machine has another uptime, so that a mix-up of their clocks shows.
         var clock = new NodeClock(time, random.nextLong(AFTER_BOOT_NANOS, LONGEST_UPTIME_NANOS));
-        var pledges = new PledgeFile(instance, clock, random, calibration.pledge(), history);
-        host = new Host(
+        var pledges = new VirtualStateFile(instance, clock, random, calibration.pledge(), history);
+        host = new AgentEnvironment(
                 instance,
-                Place.of(instance),
+                NetworkHost.of(instance),
                 clock,
                 pledges,
-                new VirtualDeadman(instance, clock, postgres, history),
+                new VirtualWatchdog(instance, clock, postgres, history),
                 postgres,
                 etcd,
                 network,
@@ -108,7 +108,7 @@ public final class Node {
         return address;
     }
 
-    public Place place() {
+    public NetworkHost place() {
         return host.place();
     }
 
@@ -144,9 +144,9 @@ public final class Node {
         up = false;
         agent.ifPresent(process -> process.vanish(powerLost ? "power failure" : "host crashed"));
         agent = Optional.empty();
-        host.deadman().end();
+        host.watchdog().end();
         host.clock().restart(AFTER_BOOT_NANOS);
-        host.pledges().crash(powerLost);
+        host.stateFile().crash(powerLost);
         host.postgres().hostCrashed(powerLost);
     }
 
@@ -165,7 +165,7 @@ public final class Node {
 
     /** Boots {@code copy}, a new machine without this one's address, from the files of this one's agent. */
     public void bootAs(Node copy) {
-        copy.host.pledges().restore(host.pledges().onDisk());
+        copy.host.stateFile().restore(host.stateFile().onDisk());
         copy.hadAddress = hadAddress;
         copy.hasAddress = false;
         copy.underSystemd = true;
@@ -174,12 +174,12 @@ public final class Node {
 
     /** Takes a snapshot of all its files; the result restarts it from them. */
     public Runnable snapshot() {
-        var pledge = host.pledges().onDisk();
+        var pledge = host.stateFile().onDisk();
         var files = host.postgres().snapshot();
         return () -> {
             var wasUp = up;
             crash(true);
-            host.pledges().restore(pledge);
+            host.stateFile().restore(pledge);
             files.run();
             if (wasUp) {
                 boot();
@@ -227,9 +227,9 @@ public final class Node {
 
     private boolean isRemoved(AgentConfig config) {
         var identity = new Identity(config, hadAddress, Optional.of(hasAddress));
-        return identity.question() instanceof LeaseStep.Transact<Optional<ClusterState>> read
+        return identity.question() instanceof EtcdStep.Transact<Optional<ClusterState>> read
                 && read.then().apply(host.etcd().transactNow(host.place(), read.transaction()))
-                        instanceof LeaseStep.Done<Optional<ClusterState>>(var state)
+                        instanceof EtcdStep.Done<Optional<ClusterState>>(var state)
                 && state.flatMap(identity::removalIn).isPresent();
     }
 
@@ -304,23 +304,23 @@ public final class Node {
     public void uninstallAgent() {
         last = Optional.empty();
         if (process().isEmpty()) {
-            host.history().note(new Happening.AgentEnded(instance(), Happening.AgentEnded.RELEASED));
+            host.history().note(new TraceEvent.AgentEnded(instance(), TraceEvent.AgentEnded.RELEASED));
         }
-        endAgent(Happening.AgentEnded.RELEASED);
-        endDeadman();
-        host.pledges().restore(Pledge.NONE);
+        endAgent(TraceEvent.AgentEnded.RELEASED);
+        endWatchdog();
+        host.stateFile().restore(PersistedState.NONE);
     }
 
     /** Another program sends SIGSTOP or SIGCONT to every process of PostgreSQL. */
     public void hangPostgres(boolean on) {
         host.postgres().hang(on);
         if (!on) {
-            host.deadman().serverContinued();
+            host.watchdog().serverContinued();
         }
     }
 
-    public void killDeadman() {
-        host.deadman().kill();
+    public void killWatchdog() {
+        host.watchdog().kill();
     }
 
     /** SIGSTOP or SIGCONT, to an agent that runs now. */
@@ -349,12 +349,12 @@ public final class Node {
 
     /** Blocks fsync of the agent's files while on. */
     public void stallFsync(boolean on) {
-        host.pledges().stall(on);
+        host.stateFile().stall(on);
     }
 
     /** Makes some writes of the agent's state file fail. */
     public void fillDisk(boolean on) {
-        host.pledges().fill(on);
+        host.stateFile().fill(on);
     }
 
     // For SSH connections
@@ -417,8 +417,8 @@ public final class Node {
     }
 
     /** Ends the watchdog after fencing over SSH. */
-    void endDeadman() {
-        host.deadman().end();
+    void endWatchdog() {
+        host.watchdog().end();
     }
 
     /** Kills the agent, frozen or not; PostgreSQL runs on. */

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.world.node;
 
-import io.matriarch.simulator.time.Appointment;
+import io.matriarch.simulator.time.MovableEvent;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ final class NodeClock {
         private final Runnable alarm = this::goOff;
         private boolean set;
         private long dueNanos;
-        private @Nullable Appointment ticket;
+        private @Nullable MovableEvent ticket;
 
         private Timer(Runnable what) {
             this.what = what;

@@ -4,22 +4,22 @@ import io.matriarch.agent.Action;
 import io.matriarch.agent.AgentState;
 import io.matriarch.agent.Input;
 import io.matriarch.agent.LeaseCall;
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.agent.WorkResult;
-import io.matriarch.agent.deadman.Vigil;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.lease.LeaderLease.LeaseHandle;
 import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.HostProbe;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.world.etcd.VirtualLease;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
 import java.time.Duration;
@@ -31,7 +31,7 @@ import java.util.TreeMap;
 
 /**
  * Carries out the actions of one agent process on its simulated host, as {@code AgentProcess} does on a real one. It
- * records every write deadline that exceeds its {@link Proof}.
+ * records every write deadline that exceeds its {@link ProvenDeadline}.
  */
 final class VirtualActions {
 
@@ -40,34 +40,34 @@ final class VirtualActions {
     /** What is to be published in etcd next. */
     private record Due(Optional<LeaseHandle> leader) {}
 
-    private final Host host;
+    private final AgentEnvironment host;
     private final VirtualAgent agent;
     private final VirtualLease lease;
     private final VirtualFenceWatch fence;
-    private Optional<Proof> proof = Optional.empty();
+    private Optional<ProvenDeadline> proof = Optional.empty();
     /** The write deadline that the watchdog was last given. */
     private Optional<Long> deadline = Optional.empty();
     private ServerSettings settings;
     private Optional<Due> due = Optional.empty();
-    private Optional<Appeal> appeal = Optional.empty();
+    private Optional<FailsafeRequest> failsafeRequest = Optional.empty();
     private boolean publishing;
     private boolean heard = true;
     private int serving;
     /** How long the next health check takes. */
-    private long lookNanos;
+    private long healthCheckNanos;
 
-    VirtualActions(Host host, VirtualAgent agent, VirtualLease lease, VirtualFenceWatch fence, AgentConfig config) {
+    VirtualActions(AgentEnvironment host, VirtualAgent agent, VirtualLease lease, VirtualFenceWatch fence, AgentConfig config) {
         this.host = host;
         this.agent = agent;
         this.lease = lease;
         this.fence = fence;
-        lookNanos = host.postgres().drawLookNanos();
+        healthCheckNanos = host.postgres().drawHealthCheckNanos();
         settings = ServerSettings.of(config);
     }
 
     /** Called once, when the agent has read its state file and asked its watchdog. */
-    void begin(Pledge pledge, Vigil found, long now) {
-        proof = Optional.of(new Proof(
+    void begin(PersistedState pledge, WatchdogDeadline found, long now) {
+        proof = Optional.of(new ProvenDeadline(
                 found,
                 pledge.lease().isPresent(),
                 pledge.assignment()
@@ -77,13 +77,13 @@ final class VirtualActions {
     }
 
     void beforeStep(Input input, AgentConfig config, long now) {
-        proof.orElseThrow().heard(input, config.lease(), now);
+        proof.orElseThrow().onInput(input, config.lease(), now);
     }
 
     void afterStep(Input input) {
-        if (input instanceof Input.Answered || input instanceof Input.Received) {
+        if (input instanceof Input.LeaseAnswered || input instanceof Input.Received) {
             // A reply from etcd or an assignment can prove less than the deadline that the watchdog already has.
-            deadline.ifPresent(this::judge);
+            deadline.ifPresent(this::checkProven);
         }
     }
 
@@ -92,8 +92,8 @@ final class VirtualActions {
         return serving == 0;
     }
 
-    long lookNanos() {
-        return lookNanos;
+    long healthCheckNanos() {
+        return healthCheckNanos;
     }
 
     void perform(Action action, AgentState now, long sinceNanos) {
@@ -102,32 +102,32 @@ final class VirtualActions {
                 host.postgres()
                         .kill(
                                 VirtualPostgres.AGENT,
-                                outcome -> agent.put(new Input.Ended(id, new WorkResult.Plain(outcome))));
+                                outcome -> agent.put(new Input.WorkEnded(id, new WorkResult.Plain(outcome))));
             case Action.MoveDeadline move -> {
                 deadline = move.untilNanos();
-                deadline.ifPresent(this::judge);
+                deadline.ifPresent(this::checkProven);
                 fence.moveDeadline(deadline);
-                host.deadman().tell(move.vigil());
+                host.watchdog().tell(move.watchdogOrder());
             }
-            case Action.FreezeUntil(var until) -> host.deadman().freezeUntil(until);
-            case Action.Serve(var id, var work) -> serve(id, work, now);
-            case Action.Observe(var id) -> look(id, sinceNanos);
-            case Action.Sing(var id, var count) -> {
+            case Action.FreezeUntil(var until) -> host.watchdog().freezeUntil(until);
+            case Action.RunWork(var id, var work) -> serve(id, work, now);
+            case Action.Poll(var id) -> checkHealth(id, sinceNanos);
+            case Action.WriteHeartbeat(var id, var count) -> {
                 var sent = host.clock().nanos();
-                count.ifPresent(by -> proof.orElseThrow().counts(id, by.epoch()));
-                host.postgres().commit(count, outcome -> agent.put(new Input.Sung(id, sent, outcome)));
+                count.ifPresent(by -> proof.orElseThrow().awaitsStandbys(id, by.epoch()));
+                host.postgres().commit(count, outcome -> agent.put(new Input.HeartbeatEnded(id, sent, outcome)));
             }
-            case Action.Probe(var id, var address, var port, var patience) ->
+            case Action.Probe(var id, var address, var port, var timeout) ->
                 host.postgres()
                         .probe(
                                 address,
-                                patience,
+                                timeout,
                                 result -> agent.put(new Input.Probed(id, Optional.of(new HostProbe(address, result)))));
-            case Action.ProbeMember(var id, var member, var patience) ->
+            case Action.ProbeMember(var id, var member, var timeout) ->
                 VirtualMemberProbe.start(
-                        host, member.address(), patience, result -> agent.put(new Input.MemberProbed(id, result)));
-            case Action.LookAtArchive look ->
-                agent.put(new Input.ArchiveSeen(look.id(), new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
+                        host, member.address(), timeout, result -> agent.put(new Input.MemberProbed(id, result)));
+            case Action.CheckRepository checkHealth ->
+                agent.put(new Input.RepositoryChecked(checkHealth.id(), new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
             case Action.Backup backup ->
                 host.postgres().files().backUp(outcome -> agent.put(new Input.BackedUp(backup.id(), outcome)));
             case Action.Restore restore ->
@@ -140,15 +140,15 @@ final class VirtualActions {
                         .cancel(cancel.operation(), cancel.running().isPresent());
             case Action.Call(var id, var call) -> call(id, call, now.config());
             case Action.Save(var id, var pledge) ->
-                host.pledges().write(pledge, agent, onDisk -> agent.put(new Input.Saved(id, onDisk)));
+                host.stateFile().write(pledge, agent, onDisk -> agent.put(new Input.Saved(id, onDisk)));
             // The configuration is part of the state here.
-            case Action.KeepConfig _ -> {}
+            case Action.SaveConfig _ -> {}
             case Action.Send(var channel, var message) -> agent.socket().send(channel, message);
-            case Action.HangUp(var channel) -> agent.socket().hangUp(channel);
+            case Action.CloseChannel(var channel) -> agent.socket().hangUp(channel);
             // The simulation has no manual changes.
             case Action.FindDrift(var channel, var question, var _) ->
                 agent.socket().send(channel, new FromAgent.DriftFound(question, DriftReport.NONE));
-            case Action.Tell(var report) -> tell(report);
+            case Action.Report(var report) -> tell(report);
             case Action.Publish(var _, var leader) -> {
                 due = Optional.of(new Due(leader));
                 publish(now.config());
@@ -157,49 +157,49 @@ final class VirtualActions {
         }
     }
 
-    private void judge(long deadline) {
-        var accepted = agent.state().orElseThrow().pledge().accepted();
+    private void checkProven(long deadline) {
+        var accepted = agent.state().orElseThrow().persisted().accepted();
         var unproven =
                 proof.orElseThrow().exceededBy(deadline, accepted, host.clock().nanos());
         if (unproven > 0) {
-            host.history().note(new Happening.DeadlineUnproven(host.instance(), Duration.ofNanos(unproven)));
+            host.history().note(new TraceEvent.DeadlineUnproven(host.instance(), Duration.ofNanos(unproven)));
         }
     }
 
-    private void look(long id, long sinceNanos) {
-        var takes = lookNanos;
-        lookNanos = host.postgres().drawLookNanos();
+    private void checkHealth(long id, long sinceNanos) {
+        var takes = healthCheckNanos;
+        healthCheckNanos = host.postgres().drawHealthCheckNanos();
         var spent = host.clock().nanos() - sinceNanos;
-        host.postgres().look(takes, spent, report -> agent.put(new Input.Observed(id, report)));
+        host.postgres().checkHealth(takes, spent, report -> agent.put(new Input.Polled(id, report)));
     }
 
     private void serve(long id, ServerWork work, AgentState now) {
         if (work instanceof ServerWork.Reconfigure(var changed)) {
             settings = changed;
         }
-        if (work.givesWrites() && !host.deadman().isGuarding()) {
-            host.history().note(new Happening.WritesUnguarded(host.instance()));
+        if (work.enablesWrites() && !host.watchdog().isGuarding()) {
+            host.history().note(new TraceEvent.WritesUnguarded(host.instance()));
         }
         host.history()
-                .note(new Happening.WorkBegun(
-                        host.instance(), work, now.pledge().accepted()));
+                .note(new TraceEvent.WorkBegun(
+                        host.instance(), work, now.persisted().accepted()));
         serving++;
         host.postgres().perform(work, settings, progress -> agent.put(new Input.Progressed(id, progress)), result -> {
-            host.history().note(new Happening.WorkEnded(host.instance(), work, result));
+            host.history().note(new TraceEvent.WorkEnded(host.instance(), work, result));
             serving--;
-            agent.put(new Input.Ended(id, result));
+            agent.put(new Input.WorkEnded(id, result));
         });
     }
 
     private void call(long id, LeaseCall call, AgentConfig at) {
         var sent = host.clock().nanos();
-        lease.call(call, at.lease(), answer -> agent.put(new Input.Answered(id, sent, answer)));
+        lease.call(call, at.lease(), answer -> agent.put(new Input.LeaseAnswered(id, sent, answer)));
     }
 
     private void tell(AgentReport report) {
-        if (!report.appeal().equals(appeal)) {
-            appeal = report.appeal();
-            appeal.ifPresent(said -> host.history().note(new Happening.AppealTold(host.instance(), said)));
+        if (!report.appeal().equals(failsafeRequest)) {
+            failsafeRequest = report.appeal();
+            failsafeRequest.ifPresent(said -> host.history().note(new TraceEvent.AppealTold(host.instance(), said)));
         }
         agent.reportToDecider(report);
         agent.socket().broadcast(new FromAgent.Reported(report));
@@ -221,7 +221,7 @@ final class VirtualActions {
                     publishing = false;
                     if (taken != heard) {
                         heard = taken;
-                        agent.put(new Input.Heard(taken));
+                        agent.put(new Input.PublishingChanged(taken));
                     }
                     publish(at);
                 }));

@@ -3,7 +3,7 @@ package io.matriarch.simulator.world.node;
 import io.matriarch.agent.AgentDecider;
 import io.matriarch.agent.AgentState;
 import io.matriarch.agent.Input;
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.agent.Step;
 import io.matriarch.agent.decider.OwnView;
 import io.matriarch.protocol.agent.AgentConfig;
@@ -12,7 +12,7 @@ import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobOrders;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.world.etcd.VirtualLease;
 import io.matriarch.simulator.world.internal.HandoverFiles;
 import java.time.Duration;
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * One agent process: the production {@link AgentDecider} in a loop like that of {@code AgentLoop}. It can be frozen and
  * killed. Work that it has started in PostgreSQL or etcd then continues, and its outcome is lost.
  */
-final class VirtualAgent implements VirtualDeadman.Attendant {
+final class VirtualAgent implements VirtualWatchdog.ConnectedAgent {
 
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** Steps per second that count as a busy loop. A waiting agent polls at most a hundred times a second. */
-    private static final int RESTLESS = 400;
+    private static final int BUSY_LOOP_STEPS = 400;
 
-    private final Host host;
+    private final AgentEnvironment host;
     private final AgentConfig config;
     private final long processId;
     private final VirtualControlSocket socket;
@@ -59,9 +59,9 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
      * Whether the agent sleeps only until its next health check. It is then woken when the check ends, which saves a
      * timer and is not observable.
      */
-    private boolean sleepsUntilLook;
+    private boolean sleepsUntilHealthCheck;
 
-    private long lookAtNanos;
+    private long healthCheckAtNanos;
 
     /** Steps since {@link #countedFrom}. */
     private int steps;
@@ -69,7 +69,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     private long countedFrom;
 
     /** Starts the process. It listens after its startup delay. */
-    VirtualAgent(Host host, HandoverFiles handover, AgentConfig config, long processId) {
+    VirtualAgent(AgentEnvironment host, HandoverFiles handover, AgentConfig config, long processId) {
         this.host = host;
         this.config = config;
         this.processId = processId;
@@ -83,18 +83,18 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         var takeover = new VirtualTakeover(host, handover, this, lease);
         wake = host.clock().timer(() -> execute(this::tick));
         actions = new VirtualActions(host, this, lease, fence, config);
-        host.history().note(new Happening.AgentStarted(host.instance()));
+        host.history().note(new TraceEvent.AgentStarted(host.instance()));
         var starting = host.calibration().agentStart().drawNanos(host.random());
         host.clock()
                 .after(
                         starting,
                         () -> execute(() ->
-                                takeover.ifPlanned(() -> host.pledges().read(pledge -> execute(() -> begin(pledge))))));
+                                takeover.ifPlanned(() -> host.stateFile().read(pledge -> execute(() -> begin(pledge))))));
     }
 
-    private void begin(Pledge pledge) {
+    private void begin(PersistedState pledge) {
         host.postgres().onExit(() -> put(new Input.PostmasterExited()));
-        var found = host.deadman().attend(this);
+        var found = host.watchdog().connect(this);
         fence.begin();
         var now = host.clock().nanos();
         actions.begin(pledge, found, now);
@@ -223,10 +223,10 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             lease.forget();
             mayDecide(false);
             host.postgres().agentEnded();
-            host.deadman().hungUp();
+            host.watchdog().hungUp();
             inputs.clear();
             held.clear();
-            host.history().note(new Happening.AgentEnded(host.instance(), why));
+            host.history().note(new TraceEvent.AgentEnded(host.instance(), why));
         }
     }
 
@@ -242,7 +242,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
             upgrades.receive(upgrade);
         } else if (message instanceof ToAgent.Jobs(var orders)) {
             jobs = orders;
-            put(new Input.IntegritySeen(VirtualJobs.answer(jobs, software)));
+            put(new Input.IntegrityChanged(VirtualJobs.answer(jobs, software)));
         } else {
             put(new Input.Received(channel, message));
         }
@@ -252,7 +252,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
     void reportToDecider(AgentReport report) {
         var now = state.orElseThrow();
         decider.ifPresent(running ->
-                running.reported(new OwnView(now.config(), now.pledge().assignment(), report, now.isReplaced())));
+                running.reported(new OwnView(now.config(), now.persisted().assignment(), report, now.isReplaced())));
     }
 
     /** Reports the installed software, which only a running server reveals. */
@@ -260,7 +260,7 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         var found = host.postgres().isRunning() ? installed : null;
         if (!Objects.equals(found, software)) {
             software = found;
-            put(new Input.IntegritySeen(VirtualJobs.answer(jobs, software)));
+            put(new Input.IntegrityChanged(VirtualJobs.answer(jobs, software)));
         }
     }
 
@@ -293,9 +293,9 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
 
     private void step(Input input) {
         var now = host.clock().nanos();
-        if (sleepsUntilLook && now - lookAtNanos >= 0) {
-            step(new Input.Tick(), lookAtNanos);
-            var quiet = state.filter(next -> now - next.quiet().untilNanos() < 0);
+        if (sleepsUntilHealthCheck && now - healthCheckAtNanos >= 0) {
+            step(new Input.Tick(), healthCheckAtNanos);
+            var quiet = state.filter(next -> now - next.idle().untilNanos() < 0);
             if (ended || (input instanceof Input.Tick && quiet.isPresent())) {
                 return;
             }
@@ -331,17 +331,17 @@ final class VirtualAgent implements VirtualDeadman.Attendant {
         if (now - countedFrom >= SECOND_NANOS) {
             countedFrom = now;
             steps = 0;
-        } else if (++steps == RESTLESS) {
-            host.history().note(new Happening.AgentRestless(host.instance(), steps));
+        } else if (++steps == BUSY_LOOP_STEPS) {
+            host.history().note(new TraceEvent.AgentRestless(host.instance(), steps));
         }
     }
 
     private void sleep(Step step) {
-        var quiet = step.next().quiet();
-        lookAtNanos = step.wakeAtNanos();
-        var seenNanos = lookAtNanos + actions.lookNanos();
-        sleepsUntilLook = quiet.isForALook(lookAtNanos) && seenNanos - quiet.untilNanos() < 0;
-        wake.set(sleepsUntilLook ? seenNanos : lookAtNanos);
+        var quiet = step.next().idle();
+        healthCheckAtNanos = step.wakeAtNanos();
+        var seenNanos = healthCheckAtNanos + actions.healthCheckNanos();
+        sleepsUntilHealthCheck = quiet.isOnlyPollDue(healthCheckAtNanos) && seenNanos - quiet.untilNanos() < 0;
+        wake.set(sleepsUntilHealthCheck ? seenNanos : healthCheckAtNanos);
     }
 
     @Override

@@ -8,12 +8,12 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.internal.IssuedConfigs;
 import io.matriarch.simulator.world.postgres.Handshake;
 import java.time.Duration;
@@ -34,27 +34,27 @@ public final class VirtualConnector implements NodeConnector {
 
     final IssuedConfigs.Guard guard;
 
-    private final Way way;
+    private final OrchestratorPath way;
     private final Function<NodeAddress, Optional<Node>> nodes;
     private final ToAgent.Hello hello;
     private final List<VirtualLink> links = new ArrayList<>();
-    private final List<Session> sessions = new ArrayList<>();
+    private final List<VirtualSshSession> sessions = new ArrayList<>();
     private boolean keepingAlive;
     private boolean gone;
     private Executor threads = Runnable::run;
 
     /** {@code guard} protects hosts whose configuration is newer than the orchestrator's journal. */
     public VirtualConnector(
-            Place orchestrator,
+            NetworkHost orchestrator,
             Function<NodeAddress, Optional<Node>> nodes,
             VirtualTime time,
-            Chance chance,
+            RandomSource randomSource,
             Calibration calibration,
             Network network,
             History history,
             IssuedConfigs.Guard guard) {
         this.guard = guard;
-        way = new Way(orchestrator, time, chance.of("connector " + orchestrator), calibration, network, history);
+        way = new OrchestratorPath(orchestrator, time, randomSource.of("connector " + orchestrator), calibration, network, history);
         this.nodes = nodes;
         hello = new ToAgent.Hello(ToAgent.PROTOCOL_VERSION, "%s, %d".formatted(orchestrator, time.nowNanos()));
     }
@@ -65,9 +65,9 @@ public final class VirtualConnector implements NodeConnector {
     }
 
     @Override
-    public void probe(NodeProfile profile, Duration patience, Consumer<Boolean> listener) {
+    public void probe(NodeProfile profile, Duration timeout, Consumer<Boolean> listener) {
         var server = nodes.apply(profile.address()).map(Node::postgres);
-        Handshake.attempt(way.time(), way.network(), way.orchestrator(), server, patience, result -> {
+        Handshake.attempt(way.time(), way.network(), way.orchestrator(), server, timeout, result -> {
             if (!gone) {
                 listener.accept(result != HostProbe.Result.NO_ANSWER);
             }
@@ -75,18 +75,18 @@ public final class VirtualConnector implements NodeConnector {
     }
 
     @Override
-    public Link reopen(NodeProfile profile, Duration patience, Consumer<LinkEvent> listener) {
+    public Link reopen(NodeProfile profile, Duration timeout, Consumer<LinkEvent> listener) {
         var link = new VirtualLink(
                 this,
                 way,
                 profile,
-                way.time().nowNanos() + patience.toNanos(),
+                way.time().nowNanos() + timeout.toNanos(),
                 event -> threads.execute(() -> listener.accept(event)));
         if (!gone) {
-            way.history().note(new Happening.LinkSought(way.orchestrator().name(), profile.instance()));
+            way.history().note(new TraceEvent.LinkSought(way.orchestrator().name(), profile.instance()));
             links.removeIf(VirtualLink::isOver);
             links.add(link);
-            link.live();
+            link.connect();
         }
         return link;
     }
@@ -96,13 +96,13 @@ public final class VirtualConnector implements NodeConnector {
         if (gone) {
             return;
         }
-        way.history().note(new Happening.FenceBegun(way.orchestrator().name(), profile.instance()));
+        way.history().note(new TraceEvent.FenceBegun(way.orchestrator().name(), profile.instance()));
         new VirtualFence(this, way, outcome -> {
                     way.history()
-                            .note(new Happening.FenceEnded(way.orchestrator().name(), profile.instance(), outcome));
+                            .note(new TraceEvent.FenceEnded(way.orchestrator().name(), profile.instance(), outcome));
                     listener.accept(outcome);
                 })
-                .strike(profile);
+                .start(profile);
     }
 
     /**
@@ -128,13 +128,13 @@ public final class VirtualConnector implements NodeConnector {
     // Connections
 
     /** Connects and logs in. */
-    void dial(NodeAddress address, Duration patience, Dial.Caller caller) {
-        new Dial(this, way, address, nodes.apply(address), patience, caller).attempt();
+    void dial(NodeAddress address, Duration timeout, SshConnect.Caller caller) {
+        new SshConnect(this, way, address, nodes.apply(address), timeout, caller).attempt();
     }
 
     /** The connection is established. */
-    void connected(Node node, Dial.Caller caller) {
-        var session = new Session(way, node, caller::broken);
+    void connected(Node node, SshConnect.Caller caller) {
+        var session = new VirtualSshSession(way, node, caller::broken);
         sessions.add(session);
         if (!keepingAlive) {
             keepingAlive = true;
@@ -144,8 +144,8 @@ public final class VirtualConnector implements NodeConnector {
     }
 
     /** Closes a connection, and runs the callback when the node notices. */
-    void close(Session session, Runnable lastWord) {
-        session.close(lastWord);
+    void close(VirtualSshSession session, Runnable onClosedAtNode) {
+        session.close(onClosedAtNode);
         sessions.remove(session);
     }
 

@@ -53,7 +53,7 @@ final class VirtualControlSocket {
     }
 
     /** A message of the peer has reached the host. */
-    void hear(Channel channel, ToAgent message) {
+    void receive(Channel channel, ToAgent message) {
         agent.execute(() -> {
             if (message instanceof ToAgent.Hello(var _, var orchestrator, var _)) {
                 greet(channel, orchestrator);

@@ -10,7 +10,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.runtime.Ticker;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.world.etcd.VirtualCaller;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /** The production {@link DeciderLoop} of one agent process, in place of its thread. It is frozen and killed with that process. */
 final class VirtualDecider implements DeciderHost {
 
-    private final Host host;
+    private final AgentEnvironment host;
     private final Consumer<Runnable> process;
     private final Consumer<Input> agent;
     private final VirtualCaller etcd;
@@ -28,7 +28,7 @@ final class VirtualDecider implements DeciderHost {
     private long operations;
 
     /** @param process runs a step as a thread of the agent's process */
-    VirtualDecider(Host host, AgentConfig config, long processId, Consumer<Runnable> process, Consumer<Input> agent) {
+    VirtualDecider(AgentEnvironment host, AgentConfig config, long processId, Consumer<Runnable> process, Consumer<Input> agent) {
         this.host = host;
         this.process = process;
         this.agent = agent;
@@ -73,7 +73,7 @@ final class VirtualDecider implements DeciderHost {
 
     @Override
     public void deliver(ToAgent message) {
-        host.history().note(new Happening.Told(Happening.AGENTS, host.instance(), message));
+        host.history().note(new TraceEvent.Told(TraceEvent.AGENTS, host.instance(), message));
         DeciderHost.super.deliver(message);
     }
 
@@ -84,11 +84,11 @@ final class VirtualDecider implements DeciderHost {
 
     @Override
     public void acquired(String why) {
-        host.history().note(new Happening.JournalRead(Happening.AgentDecided.nameOf(host.instance())));
+        host.history().note(new TraceEvent.JournalRead(TraceEvent.AgentDecided.nameOf(host.instance())));
     }
 
     @Override
-    public void heard(AgentReport report) {
-        host.history().note(new Happening.Heard(Happening.AgentDecided.nameOf(host.instance()), report));
+    public void reportRead(AgentReport report) {
+        host.history().note(new TraceEvent.Heard(TraceEvent.AgentDecided.nameOf(host.instance()), report));
     }
 }

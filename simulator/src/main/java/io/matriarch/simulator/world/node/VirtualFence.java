@@ -7,24 +7,24 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** One fencing over SSH, as {@code SshFence} does it with its script. */
-final class VirtualFence implements Dial.Caller {
+final class VirtualFence implements SshConnect.Caller {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
     private final VirtualConnector connector;
-    private final Way way;
+    private final OrchestratorPath way;
     private final Consumer<FenceOutcome> listener;
-    private Optional<Session> session = Optional.empty();
+    private Optional<VirtualSshSession> session = Optional.empty();
     private boolean over;
 
-    VirtualFence(VirtualConnector connector, Way way, Consumer<FenceOutcome> listener) {
+    VirtualFence(VirtualConnector connector, OrchestratorPath way, Consumer<FenceOutcome> listener) {
         this.connector = connector;
         this.way = way;
         this.listener = listener;
     }
 
-    void strike(NodeProfile profile) {
-        connector.dial(profile.address(), profile.patienceToFence(Dial.PATIENCE), this);
+    void start(NodeProfile profile) {
+        connector.dial(profile.address(), profile.fenceTimeout(SshConnect.TIMEOUT), this);
     }
 
     @Override
@@ -38,14 +38,14 @@ final class VirtualFence implements Dial.Caller {
     }
 
     @Override
-    public void connected(Session there) {
+    public void connected(VirtualSshSession there) {
         session = Optional.of(there);
-        way.time().after(PATIENCE, () -> end(new FenceOutcome.TimedOut()));
+        way.time().after(TIMEOUT, () -> end(new FenceOutcome.TimedOut()));
         there.script(() -> run(there));
     }
 
     /** The script, which completes even if the orchestrator no longer waits for it. */
-    private void run(Session there) {
+    private void run(VirtualSshSession there) {
         var node = there.node();
         if (node.logins() != Node.Logins.WORK) {
             if (node.logins() == Node.Logins.FAIL) {
@@ -58,13 +58,13 @@ final class VirtualFence implements Dial.Caller {
             return;
         }
         node.endAgent("fenced by " + way.orchestrator());
-        node.postgres().strike(way.orchestrator().name(), () -> {
-            node.endDeadman();
+        node.postgres().fence(way.orchestrator().name(), () -> {
+            node.endWatchdog();
             answer(there, new FenceOutcome.Fenced());
         });
     }
 
-    private void answer(Session there, FenceOutcome outcome) {
+    private void answer(VirtualSshSession there, FenceOutcome outcome) {
         there.atOrchestrator(() -> end(outcome));
     }
 

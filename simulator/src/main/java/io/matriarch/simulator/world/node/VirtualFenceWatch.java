@@ -16,17 +16,17 @@ final class VirtualFenceWatch {
     private static final long WATCHDOG_STARTS = Duration.ofSeconds(1).toNanos();
 
     private final VirtualAgent agent;
-    private final Host host;
+    private final AgentEnvironment host;
     private final NodeClock.Timer timer;
     private Optional<Long> deadlineNanos = Optional.empty();
     private boolean killing;
     private boolean ranBefore;
     private long killsFromNanos;
 
-    VirtualFenceWatch(VirtualAgent agent, Host host) {
+    VirtualFenceWatch(VirtualAgent agent, AgentEnvironment host) {
         this.agent = agent;
         this.host = host;
-        timer = host.clock().timer(() -> agent.execute(this::look));
+        timer = host.clock().timer(() -> agent.execute(this::check));
     }
 
     /** Sets the write deadline; empty if there is none to enforce. */
@@ -54,7 +54,7 @@ final class VirtualFenceWatch {
         }
     }
 
-    private void look() {
+    private void check() {
         if (killing || deadlineNanos.isEmpty()) {
             return;
         }

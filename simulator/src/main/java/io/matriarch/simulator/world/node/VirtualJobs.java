@@ -5,7 +5,7 @@ import io.matriarch.protocol.internal.host.Software;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.JobStatus;
-import io.matriarch.protocol.internal.job.Preparation;
+import io.matriarch.protocol.internal.job.JobPreparation;
 import io.matriarch.protocol.internal.job.SideJob;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ final class VirtualJobs {
                 Optional.empty(),
                 orders.run().stream().map(job -> status(job, orders)).toList(),
                 orders.prepare().stream()
-                        .map(job -> new Preparation(job.id(), Optional.empty(), Optional.empty()))
+                        .map(job -> new JobPreparation(job.id(), Optional.empty(), Optional.empty()))
                         .toList(),
                 Optional.ofNullable(software),
                 Optional.empty());

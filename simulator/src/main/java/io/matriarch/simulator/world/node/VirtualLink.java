@@ -8,8 +8,8 @@ import io.matriarch.protocol.agent.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.time.Ticket;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.time.ScheduledEvent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,10 +18,10 @@ import java.util.function.Consumer;
  * One link to an agent, as in {@code SshLink} and {@code Attachment}. It connects, greets the agent or starts one,
  * replaces one that does not answer, configures it, and then relays messages.
  */
-final class VirtualLink implements Link, Dial.Caller {
+final class VirtualLink implements Link, SshConnect.Caller {
 
-    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
-    private static final Duration HELLO_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration BETWEEN_PROCESS_CHECKS = Duration.ofSeconds(1);
     private static final long START_POLL_NANOS = Duration.ofMillis(100).toNanos();
@@ -33,7 +33,7 @@ final class VirtualLink implements Link, Dial.Caller {
         private final Consumer<String> unanswered;
         private Optional<VirtualControlSocket> socket = Optional.empty();
         private Optional<VirtualControlSocket.Channel> channel = Optional.empty();
-        private Optional<Ticket> patience = Optional.empty();
+        private Optional<ScheduledEvent> timeout = Optional.empty();
         private long checkedNanos = way.time().nowNanos();
         private boolean welcomed;
         private boolean ended;
@@ -48,7 +48,7 @@ final class VirtualLink implements Link, Dial.Caller {
             this.unanswered = unanswered;
         }
 
-        void knock() {
+        void connectToSocket() {
             there().atNode(() -> {
                 var listener = there().node().process().filter(VirtualAgent::isListening).map(VirtualAgent::socket);
                 if (listener.isEmpty()) {
@@ -68,7 +68,7 @@ final class VirtualLink implements Link, Dial.Caller {
                 return;
             }
             if (listenUntilNanos - way.time().nowNanos() < POLL.toNanos()) {
-                giveUp("its socket is not listening");
+                abort("its socket is not listening");
                 return;
             }
             if (way.time().nowNanos() - checkedNanos >= BETWEEN_PROCESS_CHECKS.toNanos()) {
@@ -80,7 +80,7 @@ final class VirtualLink implements Link, Dial.Caller {
             }
             way.time().after(POLL, () -> {
                 if (!over) {
-                    knock();
+                    connectToSocket();
                 }
             });
         }
@@ -90,10 +90,10 @@ final class VirtualLink implements Link, Dial.Caller {
                 return;
             }
             say(connector.hello());
-            patience = Optional.of(way.time().after(answering, () -> giveUp("it is not responding")));
+            timeout = Optional.of(way.time().after(answering, () -> abort("it is not responding")));
         }
 
-        private void giveUp(String why) {
+        private void abort(String why) {
             if (ended || welcomed || over) {
                 return;
             }
@@ -103,7 +103,7 @@ final class VirtualLink implements Link, Dial.Caller {
         }
 
         void say(ToAgent message) {
-            there().atNode(() -> socket.ifPresent(a -> channel.ifPresent(c -> a.hear(c, message))));
+            there().atNode(() -> socket.ifPresent(a -> channel.ifPresent(c -> a.receive(c, message))));
         }
 
         /** Runs at the node when the orchestrator's end of the channel has closed. */
@@ -121,7 +121,7 @@ final class VirtualLink implements Link, Dial.Caller {
                     received(message);
                 } else if (message instanceof FromAgent.Welcome welcome) {
                     welcomed = true;
-                    patience.ifPresent(Ticket::cancel);
+                    timeout.ifPresent(ScheduledEvent::cancel);
                     accept(welcome);
                 }
             });
@@ -136,19 +136,19 @@ final class VirtualLink implements Link, Dial.Caller {
                 if (welcomed) {
                     lose(Reach.AGENT_UNREACHABLE, "the agent closed the channel");
                 } else {
-                    patience.ifPresent(Ticket::cancel);
-                    giveUp("the agent closed the channel");
+                    timeout.ifPresent(ScheduledEvent::cancel);
+                    abort("the agent closed the channel");
                 }
             });
         }
     }
 
     private final VirtualConnector connector;
-    private final Way way;
+    private final OrchestratorPath way;
     private final NodeProfile profile;
     private final long stoppedAgentUntilNanos;
     private final Consumer<LinkEvent> listener;
-    private Optional<Session> session = Optional.empty();
+    private Optional<VirtualSshSession> session = Optional.empty();
     private Optional<Greeting> greeting = Optional.empty();
     private NodeProfile current;
     private boolean attached;
@@ -156,7 +156,7 @@ final class VirtualLink implements Link, Dial.Caller {
 
     VirtualLink(
             VirtualConnector connector,
-            Way way,
+            OrchestratorPath way,
             NodeProfile profile,
             long stoppedAgentUntilNanos,
             Consumer<LinkEvent> listener) {
@@ -180,7 +180,7 @@ final class VirtualLink implements Link, Dial.Caller {
             if (message instanceof ToAgent.Assign(Assignment.Rest _)) {
                 configuration(true);
             }
-            way.history().note(new Happening.Told(way.orchestrator().name(), profile.instance(), message));
+            way.history().note(new TraceEvent.Told(way.orchestrator().name(), profile.instance(), message));
             greeting.orElseThrow().say(message);
         }
     }
@@ -217,14 +217,14 @@ final class VirtualLink implements Link, Dial.Caller {
         session.ifPresent(open -> connector.close(open, () -> greeting.ifPresent(Greeting::hangUp)));
     }
 
-    private Session there() {
+    private VirtualSshSession there() {
         return session.orElseThrow();
     }
 
     // Connecting to the agent
 
-    void live() {
-        connector.dial(profile.address(), Dial.PATIENCE, this);
+    void connect() {
+        connector.dial(profile.address(), SshConnect.TIMEOUT, this);
     }
 
     @Override
@@ -238,7 +238,7 @@ final class VirtualLink implements Link, Dial.Caller {
     }
 
     @Override
-    public void connected(Session open) {
+    public void connected(VirtualSshSession open) {
         session = Optional.of(open);
         if (over) {
             closeSession();
@@ -259,15 +259,15 @@ final class VirtualLink implements Link, Dial.Caller {
             greet(left, left, _ -> replace(processId, "it was stopped by a signal"));
             return;
         }
-        var starting = START_PATIENCE.minus(node.agentAge());
-        var patience = starting.compareTo(HELLO_PATIENCE) > 0 ? starting : HELLO_PATIENCE;
-        greet(patience, patience, why -> replace(processId, why));
+        var starting = START_TIMEOUT.minus(node.agentAge());
+        var timeout = starting.compareTo(HELLO_TIMEOUT) > 0 ? starting : HELLO_TIMEOUT;
+        greet(timeout, timeout, why -> replace(processId, why));
     }
 
     private void greet(Duration listening, Duration answering, Consumer<String> unanswered) {
         var attempt = new Greeting(listening, answering, unanswered);
         greeting = Optional.of(attempt);
-        attempt.knock();
+        attempt.connectToSocket();
     }
 
     private void replace(long processId, String why) {
@@ -288,7 +288,7 @@ final class VirtualLink implements Link, Dial.Caller {
             if (there().node().isWithoutAgents()) {
                 endedAtOnce();
             } else {
-                await(there().node().startAgent(config), START_PATIENCE.toNanos() / START_POLL_NANOS);
+                await(there().node().startAgent(config), START_TIMEOUT.toNanos() / START_POLL_NANOS);
             }
         });
     }
@@ -311,8 +311,8 @@ final class VirtualLink implements Link, Dial.Caller {
     private void greetStarted() {
         if (!over) {
             greet(
-                    START_PATIENCE,
-                    START_PATIENCE,
+                    START_TIMEOUT,
+                    START_TIMEOUT,
                     why -> lose(Reach.AGENT_UNREACHABLE, "the agent was started, but " + why));
         }
     }
@@ -325,7 +325,7 @@ final class VirtualLink implements Link, Dial.Caller {
 
     private void received(FromAgent message) {
         if (message instanceof FromAgent.Reported(var report)) {
-            way.history().note(new Happening.Heard(way.orchestrator().name(), report));
+            way.history().note(new TraceEvent.Heard(way.orchestrator().name(), report));
         }
         listener.accept(new LinkEvent.Received(connector.guard.annotated(message)));
     }

@@ -12,17 +12,17 @@ final class VirtualMemberProbe {
 
     private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final Host host;
+    private final AgentEnvironment host;
     private final Consumer<MemberProbeResult> done;
     private boolean ended;
 
-    private VirtualMemberProbe(Host host, Consumer<MemberProbeResult> done) {
+    private VirtualMemberProbe(AgentEnvironment host, Consumer<MemberProbeResult> done) {
         this.host = host;
         this.done = done;
     }
 
-    static void start(Host host, NodeAddress address, Duration patience, Consumer<MemberProbeResult> done) {
-        host.postgres().probe(address, patience, handshake -> {
+    static void start(AgentEnvironment host, NodeAddress address, Duration timeout, Consumer<MemberProbeResult> done) {
+        host.postgres().probe(address, timeout, handshake -> {
             if (handshake == HostProbe.Result.NO_ANSWER) {
                 done.accept(new MemberProbeResult.NoAnswer());
             } else {

@@ -19,14 +19,14 @@ final class VirtualSiteProbes {
     private static final long URGENT_FOR_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-    private final Host host;
+    private final AgentEnvironment host;
     private final VirtualAgent agent;
     private final Consumer<Input> inputs;
     private final List<Probe> probes = new ArrayList<>();
     private boolean urgent;
     private long urgentSinceNanos;
 
-    VirtualSiteProbes(Host host, VirtualAgent agent, Consumer<Input> inputs) {
+    VirtualSiteProbes(AgentEnvironment host, VirtualAgent agent, Consumer<Input> inputs) {
         this.host = host;
         this.agent = agent;
         this.inputs = inputs;
@@ -40,7 +40,7 @@ final class VirtualSiteProbes {
             return;
         }
         var before = urgent;
-        urgent = state.pledge().assignment().orElse(null) instanceof Assignment.Lead lead
+        urgent = state.persisted().assignment().orElse(null) instanceof Assignment.Lead lead
                 && lead.upstream().isPresent()
                 && probes.stream().noneMatch(probe -> probe.primary);
         if (urgent && !before) {

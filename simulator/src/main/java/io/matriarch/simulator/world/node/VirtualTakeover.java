@@ -2,7 +2,7 @@ package io.matriarch.simulator.world.node;
 
 import io.matriarch.agent.LeaseAnswer;
 import io.matriarch.agent.LeaseCall;
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.lease.LeaderLease;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.TakeoverPlan;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The first start of an agent on an adopted server, in the order of the agent's {@code Takeover}. A failure ends the agent's process. */
-record VirtualTakeover(Host host, HandoverFiles files, VirtualAgent agent, VirtualLease lease) {
+record VirtualTakeover(AgentEnvironment host, HandoverFiles files, VirtualAgent agent, VirtualLease lease) {
     private static final long STOP_PATRONI_NANOS = Duration.ofMillis(300).toNanos();
 
     void ifPlanned(Runnable then) {
@@ -74,10 +74,10 @@ record VirtualTakeover(Host host, HandoverFiles files, VirtualAgent agent, Virtu
     }
 
     private void keep(Assignment assignment, Optional<LeaderLease.LeaseHandle> held, Runnable then) {
-        host.pledges().write(new Pledge(assignment.epoch(), Optional.of(assignment), held, List.of()), agent, saved -> {
+        host.stateFile().write(new PersistedState(assignment.epoch(), Optional.of(assignment), held, List.of()), agent, saved -> {
             if (saved) {
                 files.takenOver();
-                host.deadman().startAtRest();
+                host.watchdog().startAtRest();
                 then.run();
             } else {
                 agent.kill("cannot write its state file");

@@ -14,7 +14,7 @@ final class VirtualUpgradeWorker {
     private static final long CHUNK_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int CHUNK_REQUESTS = 60;
 
-    private final Host host;
+    private final AgentEnvironment host;
     private final VirtualAgent agent;
     private UpgradeMessage.@Nullable Order order;
     private UpgradeMessage.@Nullable Answer answer;
@@ -23,7 +23,7 @@ final class VirtualUpgradeWorker {
     /** Counts the steps, so that one that was interrupted does not go on. */
     private int steps;
 
-    VirtualUpgradeWorker(Host host, VirtualAgent agent) {
+    VirtualUpgradeWorker(AgentEnvironment host, VirtualAgent agent) {
         this.host = host;
         this.agent = agent;
     }
@@ -54,7 +54,7 @@ final class VirtualUpgradeWorker {
     }
 
     private void accept(UpgradeMessage.Order next) {
-        if (next.epoch().isBefore(agent.state().orElseThrow().pledge().accepted())) {
+        if (next.epoch().isBefore(agent.state().orElseThrow().persisted().accepted())) {
             return;
         }
         if (order == null || !order.upgrade().equals(next.upgrade()) || order.step() != next.step()) {
@@ -91,11 +91,11 @@ final class VirtualUpgradeWorker {
     }
 
     private boolean isHeld(UpgradeMessage.Order next) {
-        var assignment = agent.state().orElseThrow().pledge().assignment();
+        var assignment = agent.state().orElseThrow().persisted().assignment();
         return assignment.orElse(null) instanceof Assignment.Rest rest
                 && rest.hold().isPresent()
                 && rest.epoch().equals(next.epoch())
-                && host.pledges().onDisk().assignment().equals(assignment)
+                && host.stateFile().onDisk().assignment().equals(assignment)
                 && !host.postgres().isRunning()
                 && agent.isIdle();
     }

@@ -8,21 +8,21 @@ import akka.persistence.typed.PersistenceId;
 import io.matriarch.cluster.ClusterActor;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.cluster.Surroundings;
-import io.matriarch.cluster.internal.site.SiteCourier;
+import io.matriarch.cluster.ClusterDependencies;
+import io.matriarch.cluster.internal.site.SiteMessenger;
 import io.matriarch.persistence.journal.JournalHead;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.runtime.Persisted;
+import io.matriarch.simulator.runtime.JournalRow;
 import io.matriarch.simulator.runtime.VirtualDatabase;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class Orchestrators {
     private static final Duration ENTITY_RESTART = Duration.ofSeconds(2);
 
     /** How long an operator's request waits for the cluster's actor ({@code ShardedClusters}). */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final int COUNT = 2;
 
@@ -59,14 +59,14 @@ public final class Orchestrators {
     private final RandomGenerator random;
     private final History history;
     private final ClusterName cluster;
-    private final IntFunction<Surroundings> surroundingsOf;
+    private final IntFunction<ClusterDependencies> dependenciesOf;
     private final Duration takeoverDelay;
     private final VirtualDatabase database;
-    private final List<IntConsumer> mourners = new ArrayList<>();
+    private final List<IntConsumer> exitListeners = new ArrayList<>();
     private final List<Integer> up = new ArrayList<>();
     private final TreeMap<Integer, Hosting> hosting = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
-    private SiteCourier.Clusters others = SiteCourier.Clusters.NONE;
+    private SiteMessenger.Clusters others = SiteMessenger.Clusters.NONE;
 
     /** One orchestrator's actor, from its start to its end. */
     private final class Hosting implements HostedCluster.Host {
@@ -105,37 +105,37 @@ public final class Orchestrators {
     public Orchestrators(
             AkkaRuntime runtime,
             VirtualTime time,
-            Chance chance,
+            RandomSource randomSource,
             Calibration calibration,
             History history,
             ClusterName cluster,
-            IntFunction<Surroundings> surroundingsOf) {
-        this(runtime, time, chance, calibration, history, cluster, surroundingsOf, SPLIT_BRAIN_DELAY);
+            IntFunction<ClusterDependencies> dependenciesOf) {
+        this(runtime, time, randomSource, calibration, history, cluster, dependenciesOf, SPLIT_BRAIN_DELAY);
     }
 
     /**
      * Orchestrators of the trial that has begun in {@code runtime}; none runs yet.
      *
-     * @param surroundingsOf called with the number of an orchestrator each time it begins to host
+     * @param dependenciesOf called with the number of an orchestrator each time it begins to host
      * @param takeoverDelay after a crash, until the other hosts the cluster
      */
     public Orchestrators(
             AkkaRuntime runtime,
             VirtualTime time,
-            Chance chance,
+            RandomSource randomSource,
             Calibration calibration,
             History history,
             ClusterName cluster,
-            IntFunction<Surroundings> surroundingsOf,
+            IntFunction<ClusterDependencies> dependenciesOf,
             Duration takeoverDelay) {
         this.runtime = runtime;
         this.time = time;
-        this.random = chance.of("orchestrators");
+        this.random = randomSource.of("orchestrators");
         this.history = history;
         this.cluster = cluster;
-        this.surroundingsOf = surroundingsOf;
+        this.dependenciesOf = dependenciesOf;
         this.takeoverDelay = takeoverDelay;
-        this.database = new VirtualDatabase(time, chance, calibration, history);
+        this.database = new VirtualDatabase(time, randomSource, calibration, history);
         runtime.use(PersistenceIds.of(cluster), database);
     }
 
@@ -143,12 +143,12 @@ public final class Orchestrators {
      * Calls the listener with an orchestrator's number at the moment it dies, before any of its actors runs again, so
      * that none of their further messages gets out.
      */
-    public void whenGone(IntConsumer mourner) {
-        mourners.add(mourner);
+    public void whenGone(IntConsumer listener) {
+        exitListeners.add(listener);
     }
 
     /** The other clusters of the installation. Call it before {@link #start}. */
-    public void reach(SiteCourier.Clusters clusters) {
+    public void reach(SiteMessenger.Clusters clusters) {
         others = clusters;
     }
 
@@ -166,11 +166,11 @@ public final class Orchestrators {
         }
         var next = new Hosting(number);
         hosting.put(number, next);
-        history.note(new Happening.OrchestratorStarted(nameOf(number)));
+        history.note(new TraceEvent.OrchestratorStarted(nameOf(number)));
         var behavior = ClusterActor.create(
                 cluster,
                 PersistenceId.of(PersistenceIds.CLUSTER_ENTITY, cluster.value()),
-                surroundingsOf.apply(number),
+                dependenciesOf.apply(number),
                 others);
         next.shard = runtime.spawn(HostedCluster.create(behavior, next));
     }
@@ -218,7 +218,7 @@ public final class Orchestrators {
      *
      * @param on false: one of the two is downed, and starts again
      */
-    public void twoLive(boolean on) {
+    public void splitBrain(boolean on) {
         if (on) {
             List.copyOf(up).forEach(this::host);
         } else if (hosting.size() > 1) {
@@ -264,7 +264,7 @@ public final class Orchestrators {
     private void leave(Hosting leaving, String why) {
         leaving.over = true;
         hosting.remove(leaving.number);
-        mourners.forEach(mourner -> mourner.accept(leaving.number));
+        exitListeners.forEach(listener -> listener.accept(leaving.number));
         database.clientDied(nameOf(leaving.number));
         if (leaving.actor != null) {
             runtime.stop(leaving.actor);
@@ -272,7 +272,7 @@ public final class Orchestrators {
         if (leaving.shard != null) {
             runtime.stop(leaving.shard);
         }
-        history.note(new Happening.OrchestratorEnded(nameOf(leaving.number), why));
+        history.note(new TraceEvent.OrchestratorEnded(nameOf(leaving.number), why));
     }
 
     private void takeOver() {
@@ -288,14 +288,14 @@ public final class Orchestrators {
      * in the HTTP API, and a later answer is dropped.
      */
     public void execute(ClusterCommand command, Consumer<CommandAnswer> answered) {
-        history.note(new Happening.CommandGiven(command));
+        history.note(new TraceEvent.CommandGiven(command));
         var unanswered = time.after(
-                PATIENCE,
-                () -> history.note(new Happening.CommandAnswered(
-                        command, false, "timed out after %d s, outcome unknown".formatted(PATIENCE.toSeconds()))));
+                TIMEOUT,
+                () -> history.note(new TraceEvent.CommandAnswered(
+                        command, false, "timed out after %d s, outcome unknown".formatted(TIMEOUT.toSeconds()))));
         shard().ifPresent(shard -> shard.tell(new ClusterActor.Execute(command, once(answer -> {
             if (unanswered.cancel()) {
-                history.note(new Happening.CommandAnswered(
+                history.note(new TraceEvent.CommandAnswered(
                         command, answer instanceof CommandAnswer.Accepted, sentence(answer)));
                 answered.accept(answer);
             }
@@ -340,7 +340,7 @@ public final class Orchestrators {
     }
 
     /** All events in the journal. */
-    public List<Persisted> journal() {
+    public List<JournalRow> journal() {
         return database.events(PersistenceIds.of(cluster));
     }
 
@@ -350,6 +350,6 @@ public final class Orchestrators {
     }
 
     private static String nameOf(int number) {
-        return Place.ofOrchestrator(number).name();
+        return NetworkHost.ofOrchestrator(number).name();
     }
 }

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class AgentSide {
 
     final Machine machine;
-    final Server server;
-    final Disk disk;
-    final Contents contents = new Contents();
+    final VirtualServer server;
+    final DataVolume disk;
+    final AppliedCatalog contents = new AppliedCatalog();
 
     /** Whether the server has accepted a connection since its start. */
     boolean answered;
@@ -33,7 +33,7 @@ final class AgentSide {
     private int incarnation;
     private int watched = -1;
 
-    AgentSide(Machine machine, Server server, Disk disk) {
+    AgentSide(Machine machine, VirtualServer server, DataVolume disk) {
         this.machine = machine;
         this.server = server;
         this.disk = disk;

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -20,7 +20,7 @@ final class Commits {
     /** A commit that has waited this long for standbys is noted. */
     private static final long HELD_NANOS = 2_000_000_000L;
 
-    private final Server server;
+    private final VirtualServer server;
     private final ArrayDeque<Commit> unflushed = new ArrayDeque<>();
     private final ArrayDeque<Commit> unreplicated = new ArrayDeque<>();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -33,7 +33,7 @@ final class Commits {
     private boolean flushing;
     private boolean flushHeld;
 
-    Commits(Server server) {
+    Commits(VirtualServer server) {
         this.server = server;
     }
 
@@ -69,7 +69,7 @@ final class Commits {
     }
 
     private void write(int bytes, boolean counted, Consumer<WriteAnswer> answer) {
-        server.foresight.makeWay();
+        server.fastPath.beforeOtherWal();
         unflushed.add(new Commit(insertCommit(server.data(), bytes), counted, server.machine.now(), answer));
         flush();
     }
@@ -98,21 +98,21 @@ final class Commits {
 
     /** Writes WAL that no client waits for. */
     void log(long bytes) {
-        server.foresight.makeWay();
+        server.fastPath.beforeOtherWal();
         insert(server.data(), bytes);
         flush();
     }
 
     /** Returns its end LSN. A write larger than a heartbeat counts as a client's commit. */
-    static long insertCommit(Data data, long bytes) {
+    static long insertCommit(DataFiles data, long bytes) {
         var end = insert(data, bytes);
-        if (bytes > Canaries.BYTES) {
+        if (bytes > Heartbeats.BYTES) {
             data.branch.committed(end);
         }
         return end;
     }
 
-    private static long insert(Data data, long bytes) {
+    private static long insert(DataFiles data, long bytes) {
         data.inserted += (bytes + ALIGNMENT_BYTES - 1) / ALIGNMENT_BYTES * ALIGNMENT_BYTES;
         return data.inserted;
     }
@@ -126,7 +126,7 @@ final class Commits {
         var target = data.inserted;
         data.written = target;
         var takesNanos = server.machine.draw(server.machine.calibration.walFlush());
-        server.foresight.makeWayUntil(server.machine.now() + takesNanos);
+        server.fastPath.diskBusyUntil(server.machine.now() + takesNanos);
         server.after(takesNanos, () -> flushedUpTo(target));
     }
 
@@ -146,7 +146,7 @@ final class Commits {
         }
     }
 
-    void fsyncGoesOn() {
+    void fsyncResumed() {
         if (flushHeld) {
             flushHeld = false;
             var target = server.data().written;
@@ -156,7 +156,7 @@ final class Commits {
 
     /** Writes a record, and flushes all WAL at once. */
     void flushAllAnd(long bytes) {
-        server.foresight.makeWay();
+        server.fastPath.beforeOtherWal();
         var data = server.data();
         insert(data, bytes);
         data.written = data.inserted;
@@ -204,7 +204,7 @@ final class Commits {
 
     /** Sets the rule, which also applies to waiting commits. */
     void follow(SyncRule fresh) {
-        server.foresight.spoil();
+        server.fastPath.fallBack();
         rule = fresh;
         if (!checkpointerIsLate || !server.isRunning()) {
             waits = isSynchronous();
@@ -257,7 +257,7 @@ final class Commits {
                 ? 0
                 : server.machine.now() - unreplicated.getFirst().sinceNanos();
         if (waited > HELD_NANOS) {
-            server.machine.history.note(new Happening.CommitHeld(server.machine.self, Duration.ofNanos(waited)));
+            server.machine.history.note(new TraceEvent.CommitHeld(server.machine.self, Duration.ofNanos(waited)));
         }
     }
 

@@ -10,7 +10,7 @@ import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.world.internal.OperationFiles;
 import java.time.Duration;
 import java.util.List;
@@ -26,12 +26,12 @@ final class Directories implements OperationFiles {
     private static final String FAILURE = "Input/output error";
 
     private final AgentSide agent;
-    private final Disk disk;
+    private final DataVolume disk;
     private final Function<NodeAddress, Directories> others;
-    private @Nullable Data old;
-    private @Nullable Data archive;
-    private @Nullable Data rolledBack;
-    private @Nullable Data restored;
+    private @Nullable DataFiles old;
+    private @Nullable DataFiles archive;
+    private @Nullable DataFiles rolledBack;
+    private @Nullable DataFiles restored;
     /** Where the WAL of the linked directory ended before any server ran on it. */
     private long linkedAt;
 
@@ -71,7 +71,7 @@ final class Directories implements OperationFiles {
             if (failing) {
                 return StepResult.failed(order.step(), FAILURE);
             }
-            var fresh = data.upgraded(Data.newSystem(agent.machine.random), order.to(), agent.machine.self);
+            var fresh = data.upgraded(DataFiles.newSystem(agent.machine.random), order.to(), agent.machine.self);
             archive = fresh.snapshot();
             install(fresh);
             return new StepResult(
@@ -84,7 +84,7 @@ final class Directories implements OperationFiles {
     }
 
     /** Returns why it failed. */
-    private Optional<String> run(UpgradeMessage.Order order, Optional<Data> files) {
+    private Optional<String> run(UpgradeMessage.Order order, Optional<DataFiles> files) {
         return switch (order.step()) {
             case CHECK -> unlessVersion(order.from());
             case REHEARSE, ANALYZE, EXTENSIONS -> unless(agent.server.isWritable(), "connection refused");
@@ -126,7 +126,7 @@ final class Directories implements OperationFiles {
         };
     }
 
-    private Optional<String> compare(UpgradeMessage.Order order, Optional<Data> files) {
+    private Optional<String> compare(UpgradeMessage.Order order, Optional<DataFiles> files) {
         var data = disk.data();
         return unless(
                         data != null
@@ -140,11 +140,11 @@ final class Directories implements OperationFiles {
                 .or(() -> unless(files.isPresent(), "the instance that ran pg_upgrade does not send the new files"));
     }
 
-    private Optional<String> link(UpgradeMessage.Order order, Optional<Data> files) {
+    private Optional<String> link(UpgradeMessage.Order order, Optional<DataFiles> files) {
         var failure = compare(order, files);
         if (failure.isEmpty()) {
             var primary = files.orElseThrow();
-            var fresh = Data.copyOf(primary, primary.redo, primary.flushed);
+            var fresh = DataFiles.copyOf(primary, primary.redo, primary.flushed);
             fresh.cleanlyShutDown = true;
             old = disk.takeAway();
             install(fresh);
@@ -161,10 +161,10 @@ final class Directories implements OperationFiles {
     }
 
     private void renamed() {
-        agent.machine.history.note(new Happening.DataReplaced(agent.machine.self, "major upgrade", true));
+        agent.machine.history.note(new TraceEvent.DataReplaced(agent.machine.self, "major upgrade", true));
     }
 
-    private void install(Data fresh) {
+    private void install(DataFiles fresh) {
         disk.replaceBy(fresh);
         linkedAt = fresh.written;
         agent.forgetEnd();
@@ -175,7 +175,7 @@ final class Directories implements OperationFiles {
         if (old != null) {
             var fresh = disk.takeAway();
             if (fresh != null && fresh.written != linkedAt) {
-                disk.spoil("the new version has written to the linked files");
+                disk.corrupt("the new version has written to the linked files");
             } else {
                 disk.replaceBy(old);
             }
@@ -213,7 +213,7 @@ final class Directories implements OperationFiles {
         agent.server.settle();
         var data = disk.data();
         cancelled = false;
-        var copy = data == null ? null : Data.copyOf(data, data.flushed, data.flushed);
+        var copy = data == null ? null : DataFiles.copyOf(data, data.flushed, data.flushed);
         agent.after(agent.machine.upTo(LONGEST_COPY_NANOS), () -> {
             if (failing || cancelled || copy == null) {
                 done.accept(new Outcome.Failed(FAILURE));
@@ -244,7 +244,7 @@ final class Directories implements OperationFiles {
                 ended -> agent.after(agent.machine.draw(agent.machine.calibration.look()), () -> {
                     if (restored != null && restored.restoredBy.equals(Optional.of(operation))) {
                         agent.machine.history.note(
-                                new Happening.DataReplaced(agent.machine.self, "restore", disk.takeAway() != null));
+                                new TraceEvent.DataReplaced(agent.machine.self, "restore", disk.takeAway() != null));
                         disk.replaceBy(restored);
                         disk.waitFor(new SyncRule.Off());
                         agent.forgetEnd();

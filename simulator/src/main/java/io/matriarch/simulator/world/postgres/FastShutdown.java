@@ -1,17 +1,17 @@
 package io.matriarch.simulator.world.postgres;
 
-import io.matriarch.simulator.world.postgres.Server.Phase;
+import io.matriarch.simulator.world.postgres.VirtualServer.Phase;
 
 /** A fast shutdown: clients are disconnected, a checkpoint ends the WAL, and every standby receives all of it. */
 final class FastShutdown {
 
     private static final long MESSAGE_BYTES = 72;
 
-    private final Server server;
+    private final VirtualServer server;
     private final Machine machine;
     private boolean clientsAreAway;
 
-    FastShutdown(Server server) {
+    FastShutdown(VirtualServer server) {
         this.server = server;
         this.machine = server.machine;
     }
@@ -37,7 +37,7 @@ final class FastShutdown {
     }
 
     private void endClients(String why) {
-        server.foresight.spoil();
+        server.fastPath.fallBack();
         server.ceaseToBeWritable(why);
         server.enter(Phase.STOPPING);
         server.startup.abortPromotion();
@@ -63,7 +63,7 @@ final class FastShutdown {
 
     private void finishShutdown() {
         if (machine.fsyncIsStalled()) {
-            server.after(Server.DISK_POLL_NANOS, this::finishShutdown);
+            server.after(VirtualServer.DISK_POLL_NANOS, this::finishShutdown);
             return;
         }
         if (server.isPrimary() && machine.cannotCreateFiles()) {
@@ -71,7 +71,7 @@ final class FastShutdown {
             return;
         }
         if (server.isPrimary()) {
-            server.commits.flushAllAnd(Server.CHECKPOINT_BYTES);
+            server.commits.flushAllAnd(VirtualServer.CHECKPOINT_BYTES);
         }
         server.data().checkpointed(server.parameters(), server.isPrimary() ? server.data().flushed : server.replayed());
         server.data().cleanlyShutDown = true;

@@ -3,7 +3,7 @@ package io.matriarch.simulator.world.postgres;
 import io.matriarch.protocol.agent.HostProbe.Result;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,11 +14,11 @@ public final class Handshake {
     private static final int ATTEMPTS = 3;
 
     private final Network network;
-    private final Place from;
+    private final NetworkHost from;
     private final Consumer<Result> done;
     private boolean ended;
 
-    private Handshake(Network network, Place from, Consumer<Result> done) {
+    private Handshake(Network network, NetworkHost from, Consumer<Result> done) {
 
         this.network = network;
         this.from = from;
@@ -29,20 +29,20 @@ public final class Handshake {
     public static void attempt(
             VirtualTime time,
             Network network,
-            Place from,
+            NetworkHost from,
             Optional<VirtualPostgres> target,
-            Duration patience,
+            Duration timeout,
             Consumer<Result> done) {
         var handshake = new Handshake(network, from, done);
         target.ifPresent(server -> {
             for (var attempt = 0; attempt < ATTEMPTS; attempt++) {
-                time.afterNanos(attempt * patience.toNanos() / ATTEMPTS, () -> handshake.send(server.server()));
+                time.afterNanos(attempt * timeout.toNanos() / ATTEMPTS, () -> handshake.send(server.server()));
             }
         });
-        time.after(patience, () -> handshake.end(Result.NO_ANSWER));
+        time.after(timeout, () -> handshake.end(Result.NO_ANSWER));
     }
 
-    private void send(Server server) {
+    private void send(VirtualServer server) {
         if (ended) {
             return;
         }

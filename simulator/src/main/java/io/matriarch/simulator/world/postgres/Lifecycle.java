@@ -4,10 +4,10 @@ import io.matriarch.agent.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.WalKeeping;
+import io.matriarch.agent.postgres.WalRetainers;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,13 +22,13 @@ final class Lifecycle {
     private static final long TAKE_HOLD_NANOS = 20_000_000;
     private static final long FILE_NANOS = 3_000_000;
     private static final long ANSWER_NANOS = 3_000_000_000L;
-    private static final long CONVERGENCE_PATIENCE_NANOS = 300_000_000_000L;
-    private static final long SLOTS_PATIENCE_NANOS = 1_000_000_000L;
-    private static final long CHECKPOINT_PATIENCE_NANOS = 600_000_000_000L;
+    private static final long CATALOG_TIMEOUT_NANOS = 300_000_000_000L;
+    private static final long SLOTS_TIMEOUT_NANOS = 1_000_000_000L;
+    private static final long CHECKPOINT_TIMEOUT_NANOS = 600_000_000_000L;
     private static final int ROLES_BYTES = 6_000;
 
     private final AgentSide agent;
-    private final Server server;
+    private final VirtualServer server;
 
     Lifecycle(AgentSide agent) {
         this.agent = agent;
@@ -57,8 +57,8 @@ final class Lifecycle {
                 var origin = agent.disk.origin;
                 agent.disk.origin = null;
                 agent.disk.replaceBy(
-                        origin != null ? origin : Data.initialized(Data.newSystem(machine.random), machine.self));
-                machine.history.note(new Happening.DataReplaced(machine.self, "initdb", false));
+                        origin != null ? origin : DataFiles.initialized(DataFiles.newSystem(machine.random), machine.self));
+                machine.history.note(new TraceEvent.DataReplaced(machine.self, "initdb", false));
                 ended.accept(AgentSide.done());
             });
         });
@@ -69,7 +69,7 @@ final class Lifecycle {
     }
 
     void startStandby(Upstream leader, ServerSettings settings, Consumer<WorkResult> done) {
-        server.receiver.gate(gate -> gate.in(settings.cluster()).told());
+        server.receiver.gate(gate -> gate.in(settings.cluster()).permit());
         start(Role.STANDBY, leader, settings, done);
     }
 
@@ -141,7 +141,7 @@ final class Lifecycle {
             server.configure(Parameters.of(settings));
             data.dropUnusedPlaceholders();
             toldToFollow(leader);
-            server.receiver.gate(gate -> gate.in(settings.cluster()).told());
+            server.receiver.gate(gate -> gate.in(settings.cluster()).permit());
             if (server.isRunning()) {
                 server.receiver.follow(leader);
             }
@@ -173,13 +173,13 @@ final class Lifecycle {
         });
     }
 
-    private void awaitDetached(long patienceNanos, Consumer<WorkResult> done) {
+    private void awaitDetached(long timeoutNanos, Consumer<WorkResult> done) {
         if (!server.receiver.isThere() && !agent.machine.fsyncIsStalled()) {
             done.accept(AgentSide.done());
-        } else if (patienceNanos <= 0) {
+        } else if (timeoutNanos <= 0) {
             done.accept(AgentSide.timedOut("the WAL receiver did not exit"));
         } else {
-            agent.after(FILE_NANOS, () -> awaitDetached(patienceNanos - FILE_NANOS, done));
+            agent.after(FILE_NANOS, () -> awaitDetached(timeoutNanos - FILE_NANOS, done));
         }
     }
 
@@ -194,7 +194,7 @@ final class Lifecycle {
 
     // Promotion
 
-    void promote(Duration patience, Optional<Timeline> least, Consumer<WorkResult> done) {
+    void promote(Duration timeout, Optional<Timeline> least, Consumer<WorkResult> done) {
         var data = agent.disk.data();
         if (data != null && data.standby) {
             least.ifPresent(data::skipTo);
@@ -206,39 +206,39 @@ final class Lifecycle {
         } else if (!server.isRunning()) {
             agent.after(FILE_NANOS, () -> done.accept(AgentSide.failed("PostgreSQL exited during promotion")));
         } else {
-            new Promotion(patience, done).begin();
+            new Promotion(timeout, done).begin();
         }
     }
 
     /** Waits until the server accepts writes, exits, or the timeout passes. */
     private final class Promotion {
-        private static final long BETWEEN_LOOKS_NANOS = 5_000_000;
+        private static final long POLL_NANOS = 5_000_000;
 
         private final Consumer<WorkResult> done;
         private final long deadlineNanos;
-        private final Duration patience;
+        private final Duration timeout;
         private final int mine = server.incarnation();
 
-        Promotion(Duration patience, Consumer<WorkResult> done) {
-            this.patience = patience;
+        Promotion(Duration timeout, Consumer<WorkResult> done) {
+            this.timeout = timeout;
             this.done = done;
-            deadlineNanos = agent.machine.localNanos() + patience.toNanos();
+            deadlineNanos = agent.machine.localNanos() + timeout.toNanos();
         }
 
         void begin() {
             server.startup.promote();
-            look();
+            poll();
         }
 
-        private void look() {
+        private void poll() {
             if (server.incarnation() != mine) {
                 done.accept(AgentSide.failed("PostgreSQL exited during promotion"));
             } else if (server.isWritable() && !server.isHung() && !server.isExhausted()) {
                 done.accept(AgentSide.done());
             } else if (agent.machine.localNanos() >= deadlineNanos) {
-                done.accept(AgentSide.timedOut("promotion took more than " + patience));
+                done.accept(AgentSide.timedOut("promotion took more than " + timeout));
             } else {
-                agent.after(BETWEEN_LOOKS_NANOS, this::look);
+                agent.after(POLL_NANOS, this::poll);
             }
         }
     }
@@ -257,14 +257,14 @@ final class Lifecycle {
     }
 
     /** Runs a statement, retrying while the server is hung. */
-    void ask(long patienceNanos, String tooLong, Consumer<WorkResult> done, Runnable then) {
+    void ask(long timeoutNanos, String tooLong, Consumer<WorkResult> done, Runnable then) {
         if (server.isRunning() && server.isHung()) {
-            var pause = Math.min(patienceNanos, 20_000_000);
+            var pause = Math.min(timeoutNanos, 20_000_000);
             agent.after(pause, () -> {
-                if (patienceNanos <= pause) {
+                if (timeoutNanos <= pause) {
                     done.accept(AgentSide.timedOut(tooLong));
                 } else {
-                    ask(patienceNanos - pause, tooLong, done, then);
+                    ask(timeoutNanos - pause, tooLong, done, then);
                 }
             });
             return;
@@ -281,30 +281,30 @@ final class Lifecycle {
 
     void checkpoint(Consumer<WorkResult> done) {
         ask(
-                CHECKPOINT_PATIENCE_NANOS,
+                CHECKPOINT_TIMEOUT_NANOS,
                 "the checkpoint took more than 10 min",
                 done,
                 () -> agent.after(
                         agent.machine.draw(agent.machine.calibration.fastShutdown()) / 2,
-                        () -> finishCheckpoint(CHECKPOINT_PATIENCE_NANOS, done)));
+                        () -> finishCheckpoint(CHECKPOINT_TIMEOUT_NANOS, done)));
     }
 
-    private void finishCheckpoint(long patienceNanos, Consumer<WorkResult> done) {
-        if (server.phase() != Server.Phase.RUNNING) {
+    private void finishCheckpoint(long timeoutNanos, Consumer<WorkResult> done) {
+        if (server.phase() != VirtualServer.Phase.RUNNING) {
             done.accept(AgentSide.failed("This connection has been closed."));
-        } else if (patienceNanos <= 0) {
+        } else if (timeoutNanos <= 0) {
             done.accept(AgentSide.timedOut("the checkpoint took more than 10 min"));
         } else if (!server.isHung() && !server.commits.checkpointerIsLate() && server.checkpoint()) {
             done.accept(AgentSide.done());
         } else {
-            agent.after(ANSWER_NANOS / 30, () -> finishCheckpoint(patienceNanos - ANSWER_NANOS / 30, done));
+            agent.after(ANSWER_NANOS / 30, () -> finishCheckpoint(timeoutNanos - ANSWER_NANOS / 30, done));
         }
     }
 
     void converge(ServerSettings settings, Consumer<WorkResult> done) {
         var tooLong = "the declared roles and databases were not applied within 5 min";
-        ask(server.isPrimary() ? CONVERGENCE_PATIENCE_NANOS : SLOTS_PATIENCE_NANOS, tooLong, done, () -> {
-            if (server.phase() != Server.Phase.RUNNING) {
+        ask(server.isPrimary() ? CATALOG_TIMEOUT_NANOS : SLOTS_TIMEOUT_NANOS, tooLong, done, () -> {
+            if (server.phase() != VirtualServer.Phase.RUNNING) {
                 done.accept(AgentSide.failed("This connection has been closed."));
                 return;
             }
@@ -325,7 +325,7 @@ final class Lifecycle {
             if (!member.instance().equals(self)) {
                 wanted.put(
                         member.instance().slotName(),
-                        WalKeeping.isFor(
+                        WalRetainers.retainsFor(
                                 member,
                                 self,
                                 settings.members(),
@@ -337,7 +337,7 @@ final class Lifecycle {
         data.slots.dropIdle(name -> isOfCluster(name, ours) && !wanted.containsKey(name));
         wanted.forEach((name, reserves) -> data.slots.create(name, reserves ? data.flushed : Slots.NOTHING));
         if (server.isPrimary()) {
-            agent.machine.history.note(new Happening.WalKept(agent.machine.self, data.slots.keepingWal()));
+            agent.machine.history.note(new TraceEvent.WalKept(agent.machine.self, data.slots.keepingWal()));
         }
         if (server.isPrimary() && !data.replicator) {
             data.replicator = true;
@@ -361,8 +361,8 @@ final class Lifecycle {
         return data == null ? List.of() : data.slots.names();
     }
 
-    List<String> slotsOfTheAbsent() {
+    List<String> inactiveSlotsKeepingWal() {
         var data = agent.disk.data();
-        return data == null ? List.of() : data.slots.keepingForTheAbsent();
+        return data == null ? List.of() : data.slots.inactiveKeepingWal();
     }
 }

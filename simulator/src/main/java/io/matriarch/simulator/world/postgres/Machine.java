@@ -4,10 +4,10 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Ticket;
+import io.matriarch.simulator.time.ScheduledEvent;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Machine {
 
     final InstanceId self;
-    final Place place;
+    final NetworkHost place;
     final VirtualTime time;
     final RandomGenerator random;
     final Calibration calibration;
@@ -33,7 +33,7 @@ final class Machine {
     private boolean fsyncStalled;
     private boolean diskFull;
     private boolean lacksInodes;
-    private boolean littleRoom;
+    private boolean lowSpace;
     private long stalledSinceNanos;
     private long stalledNanos;
 
@@ -45,7 +45,7 @@ final class Machine {
             Network network,
             History history) {
         this.self = self;
-        this.place = Place.of(self);
+        this.place = NetworkHost.of(self);
         this.time = time;
         this.random = random;
         this.calibration = calibration;
@@ -99,12 +99,12 @@ final class Machine {
         fsyncStalled = on;
     }
 
-    boolean hasLittleRoom() {
-        return littleRoom;
+    boolean isLowOnSpace() {
+        return lowSpace;
     }
 
-    void leaveLittleRoom(boolean on) {
-        littleRoom = on;
+    void lowOnSpace(boolean on) {
+        lowSpace = on;
     }
 
     void fillDisk(boolean on) {
@@ -112,7 +112,7 @@ final class Machine {
     }
 
     /** Schedules a step, which is dropped if the machine crashes first. */
-    Ticket after(long delayNanos, Runnable what) {
+    ScheduledEvent after(long delayNanos, Runnable what) {
         var timer = new Timer(Math.max(0, delayNanos), what);
         timer.index = timers.size();
         timers.add(timer);
@@ -155,12 +155,12 @@ final class Machine {
         up = true;
     }
 
-    private final class Timer implements Ticket {
+    private final class Timer implements ScheduledEvent {
         private final Runnable what;
         private long leftNanos;
         private long dueNanos;
         private int index;
-        private @Nullable Ticket ticket;
+        private @Nullable ScheduledEvent ticket;
         private boolean over;
 
         Timer(long leftNanos, Runnable what) {

@@ -53,7 +53,7 @@ record Parameters(
 
     static Parameters of(ServerSettings settings) {
         var declared = settings.cluster();
-        return declared.parameters().isEmpty() && declared.around().backups().isEmpty() && !SitePair.isIn(declared)
+        return declared.parameters().isEmpty() && declared.sidecars().backups().isEmpty() && !SitePair.isIn(declared)
                 ? DEFAULTS
                 : of(declared);
     }
@@ -69,7 +69,7 @@ record Parameters(
                 bytes(declared, "wal_keep_size"),
                 bytes(declared, "max_slot_wal_keep_size"),
                 value(declared, SHARED_BUFFERS),
-                settings.parameterMark(),
+                settings.parameterDigest(),
                 SitePair.of(settings).map(_ -> SiteRecord.of(settings)));
     }
 

@@ -83,7 +83,7 @@ final class Slots {
     }
 
     /** The inactive slots that retain WAL. */
-    List<String> keepingForTheAbsent() {
+    List<String> inactiveKeepingWal() {
         return all.stream()
                 .filter(slot -> slot.keepsWal() && !slot.isActive())
                 .map(slot -> slot.name)

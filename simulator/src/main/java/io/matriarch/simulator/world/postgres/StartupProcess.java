@@ -1,18 +1,18 @@
 package io.matriarch.simulator.world.postgres;
 
-import io.matriarch.simulator.world.postgres.Server.Phase;
+import io.matriarch.simulator.world.postgres.VirtualServer.Phase;
 
 /** PostgreSQL's startup process: recovery after a start, and promotion. */
 final class StartupProcess {
 
     private static final long END_OF_RECOVERY_BYTES = 48;
 
-    private final Server server;
+    private final VirtualServer server;
     private final Machine machine;
     private boolean promotionAsked;
     private boolean promoting;
 
-    StartupProcess(Server server) {
+    StartupProcess(VirtualServer server) {
         this.server = server;
         this.machine = server.machine;
     }
@@ -24,7 +24,7 @@ final class StartupProcess {
     }
 
     /** Replays the local WAL of a server that has just started. */
-    void recover(Data data) {
+    void recover(DataFiles data) {
         var crashed = server.isPrimary() && !data.cleanlyShutDown;
         data.cleanlyShutDown = false;
         var takes = machine.draw(crashed ? machine.calibration.crashRecovery() : machine.calibration.startClean());
@@ -41,7 +41,7 @@ final class StartupProcess {
             return;
         }
         if (machine.fsyncIsStalled()) {
-            server.after(Server.DISK_POLL_NANOS, this::recovered);
+            server.after(VirtualServer.DISK_POLL_NANOS, this::recovered);
             return;
         }
         var data = server.data();
@@ -64,14 +64,14 @@ final class StartupProcess {
     }
 
     /** Recovery takes the first unreadable record for the end of WAL. A standby can fetch what it lacks, its checkpoint too. */
-    private boolean recoversWal(Data data) {
+    private boolean recoversWal(DataFiles data) {
         var faults = data.faults;
         if (faults.empty && server.isPrimary()) {
             server.end("PANIC: could not locate a valid checkpoint record");
             return false;
         }
         if (faults.empty && !server.receiver.couldStream()) {
-            server.after(Server.DISK_POLL_NANOS, this::recovered);
+            server.after(VirtualServer.DISK_POLL_NANOS, this::recovered);
             return false;
         }
         faults.empty = false;
@@ -115,7 +115,7 @@ final class StartupProcess {
             return;
         }
         if (machine.fsyncIsStalled()) {
-            server.after(Server.DISK_POLL_NANOS, this::forkOff);
+            server.after(VirtualServer.DISK_POLL_NANOS, this::forkOff);
             return;
         }
         server.senders.endAll(WalReceiver.END_OF_TIMELINE);

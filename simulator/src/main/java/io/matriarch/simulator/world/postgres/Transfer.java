@@ -11,8 +11,8 @@ final class Transfer {
     private static final long KEEPALIVE_NANOS = 9_000_000_000L;
 
     private final AgentSide agent;
-    private final Questions questions;
-    private final Server from;
+    private final PeerQueries peerQueries;
+    private final VirtualServer from;
     private final int incarnation;
     private final boolean wasPrimary;
     private final long totalNanos;
@@ -28,13 +28,13 @@ final class Transfer {
      */
     Transfer(
             AgentSide agent,
-            Questions questions,
-            Server from,
+            PeerQueries peerQueries,
+            VirtualServer from,
             long totalNanos,
             Consumer<Double> progress,
             Consumer<Optional<String>> ended) {
         this.agent = agent;
-        this.questions = questions;
+        this.peerQueries = peerQueries;
         this.from = from;
         this.totalNanos = totalNanos;
         this.progress = progress;
@@ -51,14 +51,14 @@ final class Transfer {
     private void moved(long step) {
         if (agent.machine.diskIsFull()) {
             ended.accept(Optional.of("could not write to file: No space left on device"));
-        } else if (!questions.isHeard(from)) {
+        } else if (!peerQueries.isReachable(from)) {
             unheardNanos += step;
             if (unheardNanos >= KEEPALIVE_NANOS) {
                 ended.accept(Optional.of("could not receive data: Connection timed out"));
             } else {
                 begin();
             }
-        } else if (from.incarnation() != incarnation || from.phase() != Server.Phase.RUNNING) {
+        } else if (from.incarnation() != incarnation || from.phase() != VirtualServer.Phase.RUNNING) {
             ended.accept(Optional.of("server closed the connection unexpectedly"));
         } else if (from.isPrimary() != wasPrimary) {
             ended.accept(Optional.of("the standby was promoted during online backup"));

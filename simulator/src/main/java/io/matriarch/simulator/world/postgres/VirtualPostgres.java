@@ -14,9 +14,9 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.PeerServer;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
 import io.matriarch.simulator.world.internal.OperationFiles;
@@ -41,18 +41,18 @@ public final class VirtualPostgres {
     public static final String WATCH = "watch";
 
     /** {@code by} of a kill by the watchdog process. */
-    public static final String DEADMAN = "deadman";
+    public static final String WATCHDOG = "deadman";
 
     private final InstanceId self;
     private final NodeAddress address;
     private final Machine machine;
-    private final Disk disk = new Disk();
-    private final Server server;
+    private final DataVolume disk = new DataVolume();
+    private final VirtualServer server;
     private final AgentSide agent;
-    private final Questions questions;
+    private final PeerQueries peerQueries;
     private final Lifecycle lifecycle;
-    private final Copies copies;
-    private final Sight sight;
+    private final CloneAndRewind copies;
+    private final HealthCheck healthCheck;
     private final Directories directories;
     private final WorkDispatcher dispatcher;
     private final Peers peers;
@@ -61,7 +61,7 @@ public final class VirtualPostgres {
             InstanceId self,
             NodeAddress address,
             VirtualTime time,
-            Chance chance,
+            RandomSource randomSource,
             Calibration calibration,
             Network network,
             Peers peers,
@@ -69,19 +69,19 @@ public final class VirtualPostgres {
         this.self = self;
         this.address = address;
         this.peers = peers;
-        machine = new Machine(self, time, chance.of("postgres " + self), calibration, network, history);
-        server = new Server(machine, disk, peers);
+        machine = new Machine(self, time, randomSource.of("postgres " + self), calibration, network, history);
+        server = new VirtualServer(machine, disk, peers);
         agent = new AgentSide(machine, server, disk);
-        questions = new Questions(agent, peers);
+        peerQueries = new PeerQueries(agent, peers);
         lifecycle = new Lifecycle(agent);
-        copies = new Copies(agent, questions);
-        sight = new Sight(agent);
+        copies = new CloneAndRewind(agent, peerQueries);
+        healthCheck = new HealthCheck(agent);
         directories = new Directories(agent, other -> peers.at(other).orElseThrow().directories);
-        dispatcher = new WorkDispatcher(agent, questions, lifecycle, copies, directories, chance.of("checkpoints " + self));
+        dispatcher = new WorkDispatcher(agent, peerQueries, lifecycle, copies, directories, randomSource.of("checkpoints " + self));
         network.watch(server::flowChanged);
     }
 
-    Server server() {
+    VirtualServer server() {
         return server;
     }
 
@@ -104,13 +104,13 @@ public final class VirtualPostgres {
     }
 
     /** A TCP handshake from this host with the server at {@code target}. */
-    public void probe(NodeAddress target, Duration patience, Consumer<HostProbe.Result> done) {
-        Handshake.attempt(machine.time, machine.network, machine.place, peers.at(target), patience, done);
+    public void probe(NodeAddress target, Duration timeout, Consumer<HostProbe.Result> done) {
+        Handshake.attempt(machine.time, machine.network, machine.place, peers.at(target), timeout, done);
     }
 
     /** Queries a server of the other site. {@code done} is not called if that host does not answer. */
     public void askPeer(NodeAddress target, Consumer<Optional<PeerServer>> done) {
-        questions.askPeer(target, done);
+        peerQueries.askPeer(target, done);
     }
 
     /**
@@ -121,7 +121,7 @@ public final class VirtualPostgres {
         if (!machine.isUp()) {
             return;
         }
-        machine.history.note(new Happening.KillOrdered(self, by));
+        machine.history.note(new TraceEvent.KillOrdered(self, by));
         if (by.equals(AGENT) || by.equals(WATCH)) {
             agent.endedOnPurpose = true;
         }
@@ -136,16 +136,16 @@ public final class VirtualPostgres {
      * Kills all processes over SSH. It does not wait for those that are blocked on a stalled disk, since they can do
      * nothing more.
      */
-    public void strike(String by, Runnable done) {
+    public void fence(String by, Runnable done) {
         if (machine.isUp()) {
-            machine.history.note(new Happening.KillOrdered(self, by));
-            Killing.begin(agent, Killing.STRIKE_NANOS, _ -> done.run());
+            machine.history.note(new TraceEvent.KillOrdered(self, by));
+            Killing.begin(agent, Killing.FENCE_TIMEOUT_NANOS, _ -> done.run());
         }
     }
 
     /** How long a health check of a responsive server takes. */
-    public long drawLookNanos() {
-        return Math.min(Sight.PATIENCE_NANOS, machine.draw(machine.calibration.look()));
+    public long drawHealthCheckNanos() {
+        return Math.min(HealthCheck.TIMEOUT_NANOS, machine.draw(machine.calibration.look()));
     }
 
     /**
@@ -154,9 +154,9 @@ public final class VirtualPostgres {
      * @param takesNanos how long it takes if the server answers
      * @param spentNanos how much of that has passed; if all of it, the result may arrive within the call
      */
-    public void look(long takesNanos, long spentNanos, Consumer<PostgresReport> done) {
+    public void checkHealth(long takesNanos, long spentNanos, Consumer<PostgresReport> done) {
         if (machine.isUp()) {
-            sight.look(takesNanos, spentNanos, report -> {
+            healthCheck.run(takesNanos, spentNanos, report -> {
                 server.receiver.gate(gate -> gate.after(report));
                 done.accept(report);
             });
@@ -168,9 +168,9 @@ public final class VirtualPostgres {
      *
      * @param count the standbys that have to acknowledge it; empty if it waits for none
      */
-    public void commit(Optional<Action.Count> count, Consumer<Outcome> done) {
+    public void commit(Optional<Action.SyncStandbys> count, Consumer<Outcome> done) {
         if (machine.isUp()) {
-            Canaries.sing(agent, count, done);
+            Heartbeats.write(agent, count, done);
         }
     }
 
@@ -234,13 +234,13 @@ public final class VirtualPostgres {
      * @param answer receives the answer if the write falls back to the normal path
      * @return when it will be committed; negative if it has to take the normal path
      */
-    public long foresee(long arrivesNanos, int bytes, ForeseenWrite write, Consumer<WriteAnswer> answer) {
-        return server.foresight.foresee(arrivesNanos, bytes, write, answer);
+    public long tryFastPath(long arrivesNanos, int bytes, FastPathClient write, Consumer<WriteAnswer> answer) {
+        return server.fastPath.tryAccept(arrivesNanos, bytes, write, answer);
     }
 
     /** The answer to a fast-path write is due: it is either committed now, or falls back to the normal path. */
-    public void conclude(ForeseenWrite write) {
-        server.foresight.conclude(write);
+    public void conclude(FastPathClient write) {
+        server.fastPath.conclude(write);
     }
 
     /** Sets {@code synchronous_standby_names} without an agent. */
@@ -305,14 +305,14 @@ public final class VirtualPostgres {
                 written.filter(branch -> other.canRead(branch, end.value())).isPresent();
     }
 
-    private boolean canRead(Branch branch, long end) {
+    private boolean canRead(TimelineBranch branch, long end) {
         server.settle();
         var data = disk.data();
         return data != null
                 && !data.faults.empty
                 && data.branch.inherits(branch, end)
                 && end
-                        <= (server.phase() == Server.Phase.RUNNING
+                        <= (server.phase() == VirtualServer.Phase.RUNNING
                                 ? Math.min(data.written, data.faults.replayEndsAt)
                                 : data.readable());
     }
@@ -355,8 +355,8 @@ public final class VirtualPostgres {
     }
 
     /** The names of the inactive slots that retain WAL. */
-    public List<String> slotsOfTheAbsent() {
-        return lifecycle.slotsOfTheAbsent();
+    public List<String> inactiveSlotsKeepingWal() {
+        return lifecycle.inactiveSlotsKeepingWal();
     }
 
     // Faults
@@ -389,7 +389,7 @@ public final class VirtualPostgres {
     }
 
     public void fillDisk(boolean on) {
-        server.foresight.spoil();
+        server.fastPath.fallBack();
         machine.fillDisk(on);
         if (on) {
             server.watchFullDisk();
@@ -397,8 +397,8 @@ public final class VirtualPostgres {
     }
 
     /** Leaves so little free space that the agent reports the disk as full, while writes still succeed. */
-    public void leaveLittleRoom(boolean on) {
-        machine.leaveLittleRoom(on);
+    public void lowOnSpace(boolean on) {
+        machine.lowOnSpace(on);
     }
 
     public void useUpInodes(boolean on) {
@@ -409,7 +409,7 @@ public final class VirtualPostgres {
         machine.stallFsync(on);
         server.flowChanged();
         if (!on) {
-            server.fsyncGoesOn();
+            server.fsyncResumed();
         }
     }
 
@@ -437,7 +437,7 @@ public final class VirtualPostgres {
 
     /** {@code pg_ctl promote}. */
     public void promoteByHand() {
-        if (server.phase() == Server.Phase.RUNNING) {
+        if (server.phase() == VirtualServer.Phase.RUNNING) {
             server.startup.promote();
         }
     }
@@ -481,7 +481,7 @@ public final class VirtualPostgres {
         server.vanish();
         agent.ended();
         if (powerLost) {
-            new LyingDisk(server).loseUnsynced();
+            new FaultyDisk(server).loseUnsynced();
         }
     }
 
@@ -492,29 +492,29 @@ public final class VirtualPostgres {
 
     /** Mounts the data directory of another system, whose WAL may be further ahead. The server has to be down. */
     public void mountOther() {
-        disk.mountOther(Data.ofAnother(machine.random));
+        disk.mountOther(DataFiles.ofAnotherSystem(machine.random));
     }
 
     /** One record of its WAL becomes unreadable. */
     public void damageWal() {
-        new LyingDisk(server).damage();
+        new FaultyDisk(server).damage();
     }
 
     /** Loses the end of its flushed WAL, or all of it. The server has to be down. */
     public void loseWal(boolean all) {
-        new LyingDisk(server).lose(all);
+        new FaultyDisk(server).lose(all);
     }
 
     /** Takes a snapshot of its files. The result restores them, and needs the server to be down. */
     public Runnable snapshot() {
-        return new LyingDisk(server).snapshot();
+        return new FaultyDisk(server).snapshot();
     }
 
     /** Archives its WAL up to now. The result makes the next initdb of a server a recovery to there, on a new timeline. */
     public Consumer<VirtualPostgres> archive() {
         server.settle();
         var data = server.data();
-        var copy = Data.copyOf(data, data.flushed, data.flushed);
+        var copy = DataFiles.copyOf(data, data.flushed, data.flushed);
         return other -> {
             copy.fork(other.self);
             copy.endAt(copy.flushed + Long.BYTES);
@@ -541,7 +541,7 @@ public final class VirtualPostgres {
         if (machine.isUp()) {
             machine.stall(on);
             server.flowChanged();
-            server.goOn();
+            server.resume();
         }
     }
 }

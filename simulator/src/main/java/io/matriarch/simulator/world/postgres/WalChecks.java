@@ -6,12 +6,12 @@ import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.internal.WalStorage;
 import io.matriarch.agent.postgres.internal.discard.DiscardRule;
-import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.WalDamage;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The agent's calls of {@link WalStorage}, with the outcomes of production. */
-record WalChecks(AgentSide agent, Questions questions) {
+record WalChecks(AgentSide agent, PeerQueries questions) {
     private static final WorkResult DONE = new WorkResult.Plain(new Outcome.Done());
     private static final long POLL_NANOS = 3_000_000;
     private static final long ANSWER_NANOS = 2_000_000_000L;
@@ -54,14 +54,14 @@ record WalChecks(AgentSide agent, Questions questions) {
 
     private void awaitReplay(Consumer<WorkResult> done) {
         var server = agent.server;
-        if (server.phase() == Server.Phase.RUNNING
+        if (server.phase() == VirtualServer.Phase.RUNNING
                 && !server.isHung()
                 && !server.isExhausted()
                 && server.replay.isPaused()) {
             server.pauseReplay(false);
         }
         agent.after(server.isHung() ? ANSWER_NANOS : POLL_NANOS, () -> {
-            var answers = server.phase() == Server.Phase.RUNNING
+            var answers = server.phase() == VirtualServer.Phase.RUNNING
                     && !server.isHung()
                     && !server.isExhausted()
                     && !server.isPrimary();
@@ -71,11 +71,11 @@ record WalChecks(AgentSide agent, Questions questions) {
         });
     }
 
-    private Data data() {
+    private DataFiles data() {
         return agent.server.data();
     }
 
-    private void repair(Data data, ServerWork.RepairWal work, Consumer<WalStorage.Check> done) {
+    private void repair(DataFiles data, ServerWork.RepairWal work, Consumer<WalStorage.Check> done) {
         var at = data.faults.replayEndsAt;
         if (questions.isRecovering() || (!data.hasLostItsEnd() && at == WalFaults.NOWHERE)) {
             done.accept(new WalStorage.Check.Intact());
@@ -94,18 +94,18 @@ record WalChecks(AgentSide agent, Questions questions) {
         }
     }
 
-    private static boolean canRead(Data theirs, Branch branch, long at) {
+    private static boolean canRead(DataFiles theirs, TimelineBranch branch, long at) {
         return theirs.faults.damagedAt != at
                 && theirs.oldest <= at
                 && at < theirs.flushed
                 && theirs.branch.passesThrough(branch.at(at + 1), at + 1);
     }
 
-    private void verify(Data data, List<Upstream> members, Consumer<WalStorage.Check> done) {
+    private void verify(DataFiles data, List<Upstream> members, Consumer<WalStorage.Check> done) {
         var readable = Optional.of(new Lsn(data.readable())).filter(_ -> !data.faults.empty);
         var successors = new ArrayList<Timeline>();
-        Predicate<Server> hasMore = peer -> {
-            GivenUpParameter.successorOf(Questions.past(data), peer.published, Questions.past(peer))
+        Predicate<VirtualServer> hasMore = peer -> {
+            DiscardedWalParameter.successorOf(PeerQueries.past(data), peer.published, PeerQueries.past(peer))
                     .ifPresent(successors::add);
             return !peer.isPrimary()
                     && peer.data().system.equals(data.system)
@@ -125,13 +125,13 @@ record WalChecks(AgentSide agent, Questions questions) {
                                                 : WalStorage.Check.undamaged(successors))));
     }
 
-    private static Optional<String> damage(Data data) {
+    private static Optional<String> damage(DataFiles data) {
         return Optional.of("WAL is readable only up to " + new Lsn(data.readable()))
                 .filter(_ -> data.hasLostItsEnd() || data.readable() < data.written);
     }
 
     /** Queries all members at once, and completes at the first match, when all have answered, or at the timeout. */
-    private void anyMember(List<Upstream> members, long nanos, Predicate<Server> wanted, Consumer<Boolean> done) {
+    private void anyMember(List<Upstream> members, long nanos, Predicate<VirtualServer> wanted, Consumer<Boolean> done) {
         var open = new ArrayList<>(members);
         var over = new AtomicBoolean();
         Consumer<Boolean> once = found -> {
@@ -142,20 +142,20 @@ record WalChecks(AgentSide agent, Questions questions) {
         agent.after(members.isEmpty() ? 1 : nanos, () -> once.accept(false));
         members.forEach(member -> questions.ask(member, answer -> {
             open.remove(member);
-            var found = answer instanceof Questions.Answer.Value(var peer) && wanted.test(peer);
+            var found = answer instanceof PeerQueries.Answer.Value(var peer) && wanted.test(peer);
             if (found || open.isEmpty()) {
                 once.accept(found);
             }
         }));
     }
 
-    private static WalStorage.Discard assess(Data data, ServerWork.AssessDiscard work, Questions.Answer answer) {
+    private static WalStorage.Discard assess(DataFiles data, ServerWork.AssessDiscard work, PeerQueries.Answer answer) {
         return switch (answer) {
-            case Questions.Answer.None(var why) -> new WalStorage.Discard.Unknown(why);
-            case Questions.Answer.Value(var peer) -> {
+            case PeerQueries.Answer.None(var why) -> new WalStorage.Discard.Unknown(why);
+            case PeerQueries.Answer.Value(var peer) -> {
                 var discard = new DiscardRule(
-                                Questions.past(data), Questions.past(peer), work.grounds(), new Facts(data, peer))
-                        .assess(Questions.compare(data, peer));
+                                PeerQueries.past(data), PeerQueries.past(peer), work.grounds(), new Facts(data, peer))
+                        .assess(PeerQueries.compare(data, peer));
                 yield discard instanceof WalStorage.Discard.Known(var wal, var _)
                         ? new WalStorage.Discard.Known(wal, damage(data))
                         : discard;
@@ -163,25 +163,25 @@ record WalChecks(AgentSide agent, Questions questions) {
         };
     }
 
-    private WorkResult publish(Timeline timeline, GivenUp givenUp) {
-        agent.server.published = GivenUpParameter.value(timeline, givenUp);
+    private WorkResult publish(Timeline timeline, DiscardableWal givenUp) {
+        agent.server.published = DiscardedWalParameter.value(timeline, givenUp);
         return DONE;
     }
 
-    private WorkResult relay(Timeline timeline, Questions.Answer answer) {
-        return (answer instanceof Questions.Answer.Value(var peer)
+    private WorkResult relay(Timeline timeline, PeerQueries.Answer answer) {
+        return (answer instanceof PeerQueries.Answer.Value(var peer)
                                 && peer.data().branch.timeline.equals(timeline)
                         ? publishedBy(peer)
-                        : Optional.<GivenUp>empty())
+                        : Optional.<DiscardableWal>empty())
                 .map(givenUp -> publish(timeline, givenUp))
                 .orElseGet(() -> AgentSide.failed("the upstream has published nothing for this timeline yet"));
     }
 
-    private static Optional<GivenUp> publishedBy(Server peer) {
-        return GivenUpParameter.read(peer.published, Questions.past(peer));
+    private static Optional<DiscardableWal> publishedBy(VirtualServer peer) {
+        return DiscardedWalParameter.read(peer.published, PeerQueries.past(peer));
     }
 
-    private record Facts(Data data, Server peer) implements DiscardRule.Facts {
+    private record Facts(DataFiles data, VirtualServer peer) implements DiscardRule.Facts {
 
         @Override
         public Optional<Lsn> recordEnd(Lsn start) {
@@ -205,7 +205,7 @@ record WalChecks(AgentSide agent, Questions questions) {
         }
 
         @Override
-        public Optional<GivenUp> published() {
+        public Optional<DiscardableWal> published() {
             return publishedBy(peer);
         }
     }

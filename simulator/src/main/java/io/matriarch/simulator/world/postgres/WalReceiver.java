@@ -4,7 +4,7 @@ import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ReceiverGate;
 import io.matriarch.protocol.agent.StandbyName;
 import io.matriarch.protocol.internal.site.SitePair;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.world.postgres.Slots.Slot;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class WalReceiver {
 
     private static final long NEXT_TIMELINE_NANOS = 10_000_000;
 
-    private final Server server;
+    private final VirtualServer server;
     private @Nullable Upstream upstream;
     private @Nullable WalStream stream;
     private boolean wanted;
@@ -34,7 +34,7 @@ final class WalReceiver {
     private boolean connecting;
     private String obstacle = "";
 
-    WalReceiver(Server server) {
+    WalReceiver(VirtualServer server) {
         this.server = server;
     }
 
@@ -181,7 +181,7 @@ final class WalReceiver {
         stream = null;
         current.closeDown(told);
         server.flushed();
-        server.machine.history.note(new Happening.StreamingEnded(server.machine.self, why));
+        server.machine.history.note(new TraceEvent.StreamingEnded(server.machine.self, why));
     }
 
     private void retry() {
@@ -218,7 +218,7 @@ final class WalReceiver {
         if (peer.isEmpty() || !answers(peer.get())) {
             obstacle = "connection timed out";
             later(CONNECT_TIMEOUT_NANOS);
-        } else if (peer.get().phase() != Server.Phase.RUNNING) {
+        } else if (peer.get().phase() != VirtualServer.Phase.RUNNING) {
             obstacle = "connection refused";
             retry();
         } else {
@@ -259,15 +259,15 @@ final class WalReceiver {
      *
      * @return whether replay can go on
      */
-    private boolean takesSegmentOf(Server peer) {
+    private boolean takesSegmentOf(VirtualServer peer) {
         var ours = server.data();
         var faults = ours.faults;
         var theirs = peer.data().faults.damagedAt;
         var from = Math.min(ours.flushed, faults.replayEndsAt);
-        if (faults.damagedAt >= Data.segmentOf(from) && faults.damagedAt < peer.data().flushed) {
+        if (faults.damagedAt >= DataFiles.segmentOf(from) && faults.damagedAt < peer.data().flushed) {
             faults.repaired();
         }
-        if (theirs != WalFaults.NOWHERE && theirs >= Data.segmentOf(from)) {
+        if (theirs != WalFaults.NOWHERE && theirs >= DataFiles.segmentOf(from)) {
             faults.damagedAt = theirs;
             if (theirs >= from) {
                 ours.endAt(Math.max(ours.flushed, theirs + 1));
@@ -281,7 +281,7 @@ final class WalReceiver {
         return true;
     }
 
-    private boolean answers(Server peer) {
+    private boolean answers(VirtualServer peer) {
         return peer.machine.isUp()
                 && !peer.machine.isStalled()
                 && !peer.isHung()
@@ -289,7 +289,7 @@ final class WalReceiver {
     }
 
     /** @param name the one under which it has logged in */
-    private void attach(Server peer, String name) {
+    private void attach(VirtualServer peer, String name) {
         var refusal = answers(peer) ? refusal(peer) : Optional.of("connection timed out");
         obstacle = refusal.orElse("");
         if (refusal.isPresent()) {
@@ -305,12 +305,12 @@ final class WalReceiver {
         data.knowsOf(peer.data().newest);
         stream = new WalStream(peer, server, slotAt(peer), name);
         peer.senders.add(stream);
-        server.machine.history.note(new Happening.StreamingBegan(server.machine.self, peer.machine.self, name));
+        server.machine.history.note(new TraceEvent.StreamingBegan(server.machine.self, peer.machine.self, name));
         stream.flowChanged();
     }
 
     /** Its slot on {@code peer}; a server of another cluster has none for it. */
-    private @Nullable Slot slotAt(Server peer) {
+    private @Nullable Slot slotAt(VirtualServer peer) {
         return server.isOfSameCluster(peer) ? peer.data().slots.named(server.machine.self.slotName()) : null;
     }
 
@@ -325,8 +325,8 @@ final class WalReceiver {
     }
 
     /** Why streaming from {@code peer} is impossible; empty if it is possible. */
-    private Optional<String> refusal(Server peer) {
-        if (peer.phase() != Server.Phase.RUNNING) {
+    private Optional<String> refusal(VirtualServer peer) {
+        if (peer.phase() != VirtualServer.Phase.RUNNING) {
             return Optional.of("connection refused");
         }
         if (upstream().filter(Upstream::onlyAsPrimary).isPresent() && !peer.isPrimary()) {
@@ -349,9 +349,9 @@ final class WalReceiver {
         }
         if (!theirs.branch.passesThrough(ours.branch, ours.flushed)) {
             // Streaming starts at the beginning of the standby's last segment.
-            if (theirs.branch.isMistakenFor(ours.branch, Data.segmentOf(ours.flushed))) {
+            if (theirs.branch.isMistakenFor(ours.branch, DataFiles.segmentOf(ours.flushed))) {
                 server.machine.history.note(
-                        new Happening.ForksMixed(server.machine.self, peer.machine.self, ours.branch.timeline));
+                        new TraceEvent.ForksMixed(server.machine.self, peer.machine.self, ours.branch.timeline));
             }
             return Optional.of("requested starting point is not in this server's history");
         }

@@ -2,7 +2,7 @@ package io.matriarch.simulator.world.postgres;
 
 import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.simulator.time.Ticket;
+import io.matriarch.simulator.time.ScheduledEvent;
 import io.matriarch.simulator.world.postgres.Slots.Slot;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,11 +22,11 @@ final class WalStream {
     /** The most by which TCP's retransmission backoff prolongs a partition. */
     private static final long LONGEST_RETRANSMISSION_NANOS = 3_000_000_000L;
 
-    final Server up;
-    final Server down;
+    final VirtualServer up;
+    final VirtualServer down;
     private final @Nullable Slot slot;
     private final String name;
-    private Branch branch;
+    private TimelineBranch branch;
     private final long sinceNanos;
 
     /** The delays: from the upstream's flush to the send, in transit, of the standby's flush, and of its reply. */
@@ -55,12 +55,12 @@ final class WalStream {
     /** For a stopped sender, the last rule that it has read. */
     private @Nullable SyncRule hungWith;
 
-    private @Nullable Ticket thaw;
-    private @Nullable Ticket receiverTimeout;
-    private @Nullable Ticket senderTimeout;
+    private @Nullable ScheduledEvent thaw;
+    private @Nullable ScheduledEvent receiverTimeout;
+    private @Nullable ScheduledEvent senderTimeout;
 
     /** @param name the standby's application_name */
-    WalStream(Server up, Server down, @Nullable Slot slot, String name) {
+    WalStream(VirtualServer up, VirtualServer down, @Nullable Slot slot, String name) {
         this.up = up;
         this.down = down;
         this.slot = slot;
@@ -85,7 +85,7 @@ final class WalStream {
         flushNanos = down.machine.draw(down.machine.calibration.walFlush());
     }
 
-    private static long network(Server from, Server to) {
+    private static long network(VirtualServer from, VirtualServer to) {
         return from.machine.network.drawNanos(from.machine.place, to.machine.place);
     }
 
@@ -122,7 +122,7 @@ final class WalStream {
     /**
      * The branch of the WAL that ends at {@code position}. A cascading upstream passes on its own timeline switches.
      */
-    Branch branchAt(long position) {
+    TimelineBranch branchAt(long position) {
         if (upOpen) {
             up.settle();
             branch = up.data().branch;
@@ -200,15 +200,15 @@ final class WalStream {
     // Interruptions
 
     private boolean standbyWorks() {
-        return down.acts() && !down.machine.fsyncIsStalled();
+        return down.getsCpu() && !down.machine.fsyncIsStalled();
     }
 
-    private boolean passes(Server from, Server to) {
+    private boolean passes(VirtualServer from, VirtualServer to) {
         return from.machine.network.passes(from.machine.place, to.machine.place);
     }
 
     private boolean senderWorks() {
-        return up.acts() && hungWith == null;
+        return up.getsCpu() && hungWith == null;
     }
 
     /** Stops or resumes the sender. On resuming it first handles a standby's reply under the rule that it knew. */
@@ -316,7 +316,7 @@ final class WalStream {
         }
     }
 
-    private static @Nullable Ticket cancelled(@Nullable Ticket ticket) {
+    private static @Nullable ScheduledEvent cancelled(@Nullable ScheduledEvent ticket) {
         if (ticket != null) {
             ticket.cancel();
         }

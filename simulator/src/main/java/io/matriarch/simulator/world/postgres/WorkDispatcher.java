@@ -18,29 +18,29 @@ final class WorkDispatcher {
 
     private final AgentSide agent;
     private final Machine machine;
-    private final Server server;
-    private final Disk disk;
-    private final Questions questions;
+    private final VirtualServer server;
+    private final DataVolume disk;
+    private final PeerQueries peerQueries;
     private final Lifecycle lifecycle;
-    private final Counting counting;
-    private final Copies copies;
+    private final SyncStandbyConfig syncStandbys;
+    private final CloneAndRewind copies;
     private final Directories directories;
     private final RandomGenerator checkpoints;
 
     WorkDispatcher(
             AgentSide agent,
-            Questions questions,
+            PeerQueries peerQueries,
             Lifecycle lifecycle,
-            Copies copies,
+            CloneAndRewind copies,
             Directories directories,
             RandomGenerator checkpoints) {
         this.agent = agent;
         this.machine = agent.machine;
         this.server = agent.server;
         this.disk = agent.disk;
-        this.questions = questions;
+        this.peerQueries = peerQueries;
         this.lifecycle = lifecycle;
-        this.counting = new Counting(agent, lifecycle);
+        this.syncStandbys = new SyncStandbyConfig(agent, lifecycle);
         this.copies = copies;
         this.directories = directories;
         this.checkpoints = checkpoints;
@@ -53,23 +53,23 @@ final class WorkDispatcher {
                 afterReading(() -> done.accept(new WorkResult.Inspected(disk.inspect(server.isRunning()))));
             case ServerWork.FindEndOfWal() -> findEndOfWal(done);
             case ServerWork.CheckFit(var leader) ->
-                questions.fit(leader, fit -> {
+                peerQueries.fit(leader, fit -> {
                     if (server.receiver.upstream().filter(leader::isAt).isPresent()) {
                         server.receiver.gate(gate -> gate.after(fit));
                     }
                     done.accept(new WorkResult.Fitted(fit));
                 });
-            case ServerWork.OnStorage check -> new WalChecks(agent, questions).perform(check, done);
+            case ServerWork.OnStorage check -> new WalChecks(agent, peerQueries).perform(check, done);
             case ServerWork.Initialize() -> lifecycle.initialize(done);
             case ServerWork.StartPrimary() -> lifecycle.startPrimary(settings, done);
             case ServerWork.StartStandby(var leader) -> lifecycle.startStandby(leader, settings, done);
             case ServerWork.StartAlone() -> lifecycle.startAlone(settings, done);
-            case ServerWork.Promote(var patience, var timeline) -> lifecycle.promote(patience, timeline, done);
-            case ServerWork.Stop stop -> GivingWay.begin(agent, stop, done);
+            case ServerWork.Promote(var timeout, var timeline) -> lifecycle.promote(timeout, timeline, done);
+            case ServerWork.Stop stop -> SwitchoverStop.begin(agent, stop, done);
             case ServerWork.Follow(var leader) -> lifecycle.follow(leader, settings, done);
             case ServerWork.Detach() -> lifecycle.detach(settings, done);
             case ServerWork.Count(var epoch, var standbys, var first) ->
-                counting.count(SyncRule.waitingFor(epoch, standbys), first, done);
+                syncStandbys.configure(SyncRule.waitingFor(epoch, standbys), first, done);
             case ServerWork.Reconfigure(var fresh) -> lifecycle.reconfigure(fresh, done);
             case ServerWork.Converge() -> lifecycle.converge(settings, done);
             case ServerWork.Checkpoint(var endsFile) ->

@@ -5,7 +5,7 @@
  * <p>Nothing happens per record of WAL and standby: what a standby has is computed when somebody asks, from the positions its
  * upstream had flushed a little earlier.
  *
- * <p>Open {@link io.matriarch.simulator.world.postgres.VirtualPostgres} first, then {@code Server} for the processes, {@code Data}
+ * <p>Open {@link io.matriarch.simulator.world.postgres.VirtualPostgres} first, then {@code Server} for the processes, {@code DataFiles}
  * for the directory, and {@code WalStream} for what lies between two of them.
  */
 @NullMarked

@@ -3,8 +3,8 @@ package io.matriarch.simulator.report.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.report.Conclusion;
-import io.matriarch.simulator.report.MadeUpTrials;
+import io.matriarch.simulator.report.ReportAssembler;
+import io.matriarch.simulator.report.SyntheticTrials;
 import io.matriarch.simulator.report.Report;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ class ReportPageTest {
     @Test
     void showsARunWithoutAnyTrial() throws Exception {
         var mutants = List.of(new Report.MutantRow("margin-zero", "lease", "no margin", false, true, 200, "nobody"));
-        var page = page(Conclusion.ofMutants(MadeUpTrials.facts("mutants", 0), MadeUpTrials.SETTINGS, mutants));
+        var page = page(ReportAssembler.ofMutants(SyntheticTrials.facts("mutants", 0), SyntheticTrials.SETTINGS, mutants));
         parsed(page);
         assertThat(page).contains("margin-zero").contains("✗ survived");
     }
@@ -91,19 +91,19 @@ class ReportPageTest {
     }
 
     private static Report passed() {
-        return Conclusion.ofTrials(
-                MadeUpTrials.facts("single-fault", 2_000), MadeUpTrials.SETTINGS, MadeUpTrials.tally(2_000));
+        return ReportAssembler.ofTrials(
+                SyntheticTrials.facts("single-fault", 2_000), SyntheticTrials.SETTINGS, SyntheticTrials.tally(2_000));
     }
 
     private static Report failed(String what) {
-        var tally = MadeUpTrials.tally(500);
-        tally.add(MadeUpTrials.violating(501, Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, what));
-        tally.add(MadeUpTrials.with(
+        var tally = SyntheticTrials.tally(500);
+        tally.add(SyntheticTrials.violating(501, Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, what));
+        tally.add(SyntheticTrials.with(
                 502,
                 List.of(),
-                List.of(MadeUpTrials.outage("power-lost", 2_000, 30_000, 4_000, 40, Optional.empty())),
+                List.of(SyntheticTrials.outage("power-lost", 2_000, 30_000, 4_000, 40, Optional.empty())),
                 List.of()));
-        return Conclusion.ofTrials(MadeUpTrials.facts("single-fault", 502), MadeUpTrials.SETTINGS, tally);
+        return ReportAssembler.ofTrials(SyntheticTrials.facts("single-fault", 502), SyntheticTrials.SETTINGS, tally);
     }
 
     private static String page(Report report) {

@@ -36,7 +36,7 @@ final class AvailabilityTest {
     void anOutagePastTheLimitIsAViolation() {
         assertThat(Availability.check(ofSeconds(40), ofSeconds(40))).isEmpty();
         assertThat(Availability.check(ofSeconds(41), ofSeconds(40)))
-                .map(Violation::check)
-                .contains(Violation.Check.OUTAGE);
+                .map(RoundViolation::check)
+                .contains(RoundViolation.Check.OUTAGE);
     }
 }

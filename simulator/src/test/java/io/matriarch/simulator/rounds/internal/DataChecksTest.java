@@ -24,8 +24,8 @@ final class DataChecksTest {
     void aMissingWriteIsAViolationAndAnUnacknowledgedRowIsNot() {
         assertThat(check(RESTORED, Discard.NOTHING, 1L, 2L, 3L, 4L, 5L)).isEmpty();
         assertThat(DataChecks.ofWrites(RESTORED, Set.of(1L, 4L), Discard.NOTHING))
-                .containsExactly(new Violation(
-                        Violation.Check.ACKNOWLEDGED_WRITES,
+                .containsExactly(new RoundViolation(
+                        RoundViolation.Check.ACKNOWLEDGED_WRITES,
                         "2 missing, ids 2 to 3, the first from PostgreSQL 14 on timeline 1"));
     }
 
@@ -71,8 +71,8 @@ final class DataChecksTest {
                         new DataChecks.Member("b", "2 rows", ""),
                         new DataChecks.Member("c", "3 rows", "invalid page"))))
                 .containsExactly(
-                        new Violation(Violation.Check.EQUAL_CONTENTS, "b has 2 rows; a has 3 rows"),
-                        new Violation(Violation.Check.AMCHECK, "c: invalid page"));
+                        new RoundViolation(RoundViolation.Check.EQUAL_CONTENTS, "b has 2 rows; a has 3 rows"),
+                        new RoundViolation(RoundViolation.Check.AMCHECK, "c: invalid page"));
     }
 
     @Test
@@ -83,7 +83,7 @@ final class DataChecksTest {
 
     private static String check(List<Ledger.Write> writes, Discard discard, Long... present) {
         return DataChecks.ofWrites(writes, Set.of(present), discard).stream()
-                .map(Violation::detail)
+                .map(RoundViolation::detail)
                 .collect(Collectors.joining("\n"));
     }
 }

@@ -18,8 +18,8 @@ final class RoundsReportTest {
 
     @ParameterizedTest
     @CsvSource({"ACKNOWLEDGED_WRITES, 1", "EQUAL_CONTENTS, 1", "AMCHECK, 1", "OUTAGE, 2", "STUCK, 3"})
-    void eachCheckFailsTheRun(Violation.Check check, int exitCode) throws IOException {
-        report.rounds.addAll(List.of(round(List.of(), new Violation(check, "why")), round(List.of())));
+    void eachCheckFailsTheRun(RoundViolation.Check check, int exitCode) throws IOException {
+        report.rounds.addAll(List.of(round(List.of(), new RoundViolation(check, "why")), round(List.of())));
 
         assertThat(report.summary().getLast()).startsWith("FAIL 1 of 2 rounds passed");
         var json = WireJson.lenient().readTree(report.json(BuildInfo.read()));
@@ -38,14 +38,14 @@ final class RoundsReportTest {
 
     @Test
     void aRoundNamesItsFaultOutageAndExit() {
-        assertThat(round(List.of("matriarch abort pg-live"), new Violation(Violation.Check.STUCK, "why"))
+        assertThat(round(List.of("matriarch abort pg-live"), new RoundViolation(RoundViolation.Check.STUCK, "why"))
                         .lines())
                 .containsExactly(
                         "FAIL seed 4: restore, phase restoring, host-cut; outage 4.2 s (limit 60 s); exit needed: matriarch abort pg-live; 90 writes, 7 discarded on request",
                         "     stuck: why");
     }
 
-    private static RoundResult round(List<String> exits, Violation... violations) {
+    private static RoundResult round(List<String> exits, RoundViolation... violations) {
         return new RoundResult(
                 4,
                 "restore",

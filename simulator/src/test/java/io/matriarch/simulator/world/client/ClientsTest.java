@@ -8,15 +8,15 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.fault.Workload;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.WriteAcknowledged;
-import io.matriarch.simulator.history.Happening.WriteFailed;
-import io.matriarch.simulator.history.Happening.WriteUnknown;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
+import io.matriarch.simulator.history.TraceEvent.WriteFailed;
+import io.matriarch.simulator.history.TraceEvent.WriteUnknown;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,14 +27,14 @@ class ClientsTest {
     private static final ClusterName CLUSTER = new ClusterName("pg-test");
 
     private final VirtualTime time = new VirtualTime();
-    private final Chance chance = new Chance(7);
-    private final Network network = new Network(time, chance.of("network"), Delay.ofMillis(0.2, 1));
+    private final RandomSource randomSource = new RandomSource(7);
+    private final Network network = new Network(time, randomSource.of("network"), Delay.ofMillis(0.2, 1));
     private final History history = new History(time, History.Precision.WORDS);
-    private final List<Happening> heard = new ArrayList<>();
+    private final List<TraceEvent> heard = new ArrayList<>();
     private final List<Long> heardAt = new ArrayList<>();
     private final List<FakeServer> servers = List.of(new FakeServer(1), new FakeServer(2), new FakeServer(3));
     private final Clients clients =
-            new Clients(time, chance, network, history, List.copyOf(servers), Workload.REMOTE_ONLY);
+            new Clients(time, randomSource, network, history, List.copyOf(servers), Workload.REMOTE_ONLY);
     private int events;
 
     private enum Mood {
@@ -45,7 +45,7 @@ class ClientsTest {
     }
 
     /** A server that does to every write what its mood says. */
-    private static final class FakeServer implements Server {
+    private static final class FakeServer implements WriteTarget {
         private final InstanceId instance;
         private Mood mood = Mood.STANDBY;
         private long end = 1000;
@@ -61,8 +61,8 @@ class ClientsTest {
         }
 
         @Override
-        public Place place() {
-            return Place.of(instance);
+        public NetworkHost place() {
+            return NetworkHost.of(instance);
         }
 
         @Override
@@ -79,8 +79,8 @@ class ClientsTest {
     }
 
     ClientsTest() {
-        history.listen((at, happening) -> {
-            heard.add(happening);
+        history.listen((at, traceEvent) -> {
+            heard.add(traceEvent);
             heardAt.add(at);
         });
     }
@@ -92,7 +92,7 @@ class ClientsTest {
         }
     }
 
-    private <T extends Happening> List<T> heard(Class<T> kind) {
+    private <T extends TraceEvent> List<T> heard(Class<T> kind) {
         return heard.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
@@ -105,8 +105,8 @@ class ClientsTest {
                 .hasSizeBetween(75, 105)
                 .allSatisfy(
                         write -> assertThat(write.by()).isEqualTo(servers.get(1).instance()));
-        assertThat(heard(Happening.Routed.class))
-                .containsExactly(new Happening.Routed(
+        assertThat(heard(TraceEvent.Routed.class))
+                .containsExactly(new TraceEvent.Routed(
                         java.util.Optional.of(servers.get(1).instance())));
     }
 

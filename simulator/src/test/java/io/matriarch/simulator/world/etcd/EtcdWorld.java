@@ -15,12 +15,12 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.GuessedCalibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,25 +33,25 @@ final class EtcdWorld {
             new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2));
     static final InstanceId FIRST = InstanceId.parse("pg-test-1");
     static final InstanceId SECOND = InstanceId.parse("pg-test-2");
-    static final Place FIRST_PLACE = Place.of(FIRST);
-    static final Place ORCHESTRATOR = Place.ofOrchestrator(1);
+    static final NetworkHost FIRST_PLACE = NetworkHost.of(FIRST);
+    static final NetworkHost ORCHESTRATOR = NetworkHost.ofOrchestrator(1);
 
     final VirtualTime time = new VirtualTime();
     final Network network;
     final VirtualEtcd etcd;
     final VirtualLease first;
     final VirtualLease second;
-    final List<Happening> happened = new ArrayList<>();
+    final List<TraceEvent> happened = new ArrayList<>();
     final List<LeaderKey> told = new ArrayList<>();
 
     EtcdWorld(long seed) {
-        var chance = new Chance(seed);
+        var randomSource = new RandomSource(seed);
         var history = new History(time, History.Precision.WORDS);
-        history.listen((_, happening) -> happened.add(happening));
-        network = new Network(time, chance.of("network"), GuessedCalibration.guessed().network());
-        etcd = new VirtualEtcd(time, chance, GuessedCalibration.guessed(), network, history);
+        history.listen((_, traceEvent) -> happened.add(traceEvent));
+        network = new Network(time, randomSource.of("network"), GuessedCalibration.guessed().network());
+        etcd = new VirtualEtcd(time, randomSource, GuessedCalibration.guessed(), network, history);
         first = etcd.lease(FIRST_PLACE, FIRST, "/pg/");
-        second = etcd.lease(Place.of(SECOND), SECOND, "/pg/");
+        second = etcd.lease(NetworkHost.of(SECOND), SECOND, "/pg/");
     }
 
     LeaderWatch.Subscription watch() {
@@ -66,15 +66,15 @@ final class EtcdWorld {
         time.skipTo(end);
     }
 
-    void cutFromEtcd(Place place) {
+    void cutFromEtcd(NetworkHost place) {
         for (var member = 1; member <= VirtualEtcd.MEMBERS; member++) {
             cut(place, member);
         }
     }
 
-    void cut(Place place, int member) {
-        network.cut(place, Place.ofEtcd(member));
-        network.cut(Place.ofEtcd(member), place);
+    void cut(NetworkHost place, int member) {
+        network.cut(place, NetworkHost.ofEtcd(member));
+        network.cut(NetworkHost.ofEtcd(member), place);
     }
 
     /** An answer that may have come. */

@@ -13,7 +13,7 @@ import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -104,14 +104,14 @@ class VirtualEtcdTest {
         world.etcd.transact(
                 new EtcdTransaction(nobody, List.of(new Operation.Write(keys.leader(), "pg-test-1", 0)), List.of()));
 
-        assertThat(world.happened).contains(new Happening.ChangeOverlooked(keys.leader(), keys.standbys()));
+        assertThat(world.happened).contains(new TraceEvent.ChangeOverlooked(keys.leader(), keys.standbys()));
     }
 
     @Test
     void whoLeadsOverlooksNoChange() {
         world.taken(world.first, 1);
 
-        assertThat(world.happened).noneMatch(Happening.ChangeOverlooked.class::isInstance);
+        assertThat(world.happened).noneMatch(TraceEvent.ChangeOverlooked.class::isInstance);
         assertThat(world.etcd.holder()).contains("pg-test-1");
     }
 

@@ -12,8 +12,8 @@ import io.matriarch.lease.LeaderLease.Publication;
 import io.matriarch.lease.LeaderLease.Release;
 import io.matriarch.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -36,8 +36,8 @@ class VirtualLeaseTest {
         assertThat(world.acquire(world.second, 2)).isEqualTo(new Acquisition.HeldBy("pg-test-1"));
         assertThat(world.happened)
                 .containsExactly(
-                        new Happening.EpochRecorded(new Epoch(1), "pg-test-1", 2),
-                        new Happening.KeyTaken("pg-test-1", new Epoch(1), 2));
+                        new TraceEvent.EpochRecorded(new Epoch(1), "pg-test-1", 2),
+                        new TraceEvent.KeyTaken("pg-test-1", new Epoch(1), 2));
     }
 
     @Test
@@ -50,7 +50,7 @@ class VirtualLeaseTest {
 
         assertThat(world.etcd.leaseRuns(held.leaseId())).isFalse();
         assertThat(world.etcd.holder()).isEmpty();
-        assertThat(world.happened).contains(new Happening.KeyGone("pg-test-1", "expired", 3));
+        assertThat(world.happened).contains(new TraceEvent.KeyGone("pg-test-1", "expired", 3));
         assertThat(world.renew(world.first, held)).isInstanceOf(Renewal.Lost.class);
         assertThat(world.acquire(world.second, 2)).isInstanceOf(Acquisition.Taken.class);
     }
@@ -70,7 +70,7 @@ class VirtualLeaseTest {
 
         assertThat(world.release(world.first, held)).isEqualTo(new Release.Released());
 
-        assertThat(world.happened).contains(new Happening.KeyGone("pg-test-1", "revoked", 3));
+        assertThat(world.happened).contains(new TraceEvent.KeyGone("pg-test-1", "revoked", 3));
         assertThat(world.acquire(world.second, 2)).isInstanceOf(Acquisition.Taken.class);
     }
 
@@ -138,7 +138,7 @@ class VirtualLeaseTest {
             var lossy = new EtcdWorld(seed);
             var held = lossy.taken(lossy.first, 1);
             for (var member = 1; member <= VirtualEtcd.MEMBERS; member++) {
-                lossy.network.disturb(FIRST_PLACE, Place.ofEtcd(member), 0.8, 0, 1);
+                lossy.network.disturb(FIRST_PLACE, NetworkHost.ofEtcd(member), 0.8, 0, 1);
             }
 
             var before = lossy.time.nowNanos();
@@ -154,9 +154,9 @@ class VirtualLeaseTest {
         for (var seed = 0; seed < 100; seed++) {
             var cut = new EtcdWorld(seed);
             var held = cut.taken(cut.first, 1);
-            cut.network.cut(FIRST_PLACE, Place.ofEtcd(1));
-            cut.network.cut(FIRST_PLACE, Place.ofEtcd(2));
-            cut.network.cut(FIRST_PLACE, Place.ofEtcd(3));
+            cut.network.cut(FIRST_PLACE, NetworkHost.ofEtcd(1));
+            cut.network.cut(FIRST_PLACE, NetworkHost.ofEtcd(2));
+            cut.network.cut(FIRST_PLACE, NetworkHost.ofEtcd(3));
             assertThat(cut.release(cut.first, held)).isInstanceOf(Release.Unknown.class);
             assertThat(cut.etcd.holder()).isPresent();
             cut.network.heal();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.AgentState;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class NodeTest {
 
         assertThat(world.postgres.isWritable()).isTrue();
         assertThat(world.etcd.holder()).contains("pg-test-1");
-        assertThat(world.all(Happening.WorkBegun.class))
+        assertThat(world.all(TraceEvent.WorkBegun.class))
                 .extracting(begun -> begun.work().getClass().getSimpleName())
                 .containsSubsequence("Adopt", "Inspect", "Initialize", "StartPrimary");
     }
@@ -33,14 +33,14 @@ class NodeTest {
     void nothingIsBegunInAnEpochBeforeItsPledgeIsOnDisk() {
         world.node.stallFsync(true);
         world.leading();
-        assertThat(world.all(Happening.WorkBegun.class))
-                .extracting(Happening.WorkBegun::work)
+        assertThat(world.all(TraceEvent.WorkBegun.class))
+                .extracting(TraceEvent.WorkBegun::work)
                 .doesNotHaveAnyElementsOfTypes(ServerWork.Initialize.class, ServerWork.StartPrimary.class);
 
         world.node.stallFsync(false);
         world.runs(Duration.ofSeconds(15));
         assertThat(world.postgres.isWritable()).isTrue();
-        assertThat(world.all(Happening.WorkBegun.class).getLast().accepted()).isEqualTo(new Epoch(1));
+        assertThat(world.all(TraceEvent.WorkBegun.class).getLast().accepted()).isEqualTo(new Epoch(1));
     }
 
     @Test
@@ -48,7 +48,7 @@ class NodeTest {
         world.attached().send(NodeWorld.lead(1));
         world.node.fillDisk(true);
         world.runs(Duration.ofSeconds(10));
-        assertThat(world.all(Happening.PledgeSaved.class)).isEmpty();
+        assertThat(world.all(TraceEvent.PledgeSaved.class)).isEmpty();
         assertThat(world.etcd.holder()).isEmpty();
 
         world.node.fillDisk(false);
@@ -95,9 +95,9 @@ class NodeTest {
     void aDeadmanThatIsKilledIsReplacedAndThePrimaryGoesOn() {
         world.leading();
         var began = world.time.nowNanos();
-        world.node.killDeadman();
+        world.node.killWatchdog();
         world.runs(TTL);
-        assertThat(world.all(Happening.DeadmanReplaced.class)).hasSize(1);
+        assertThat(world.all(TraceEvent.DeadmanReplaced.class)).hasSize(1);
         assertThat(kills(began)).isZero();
 
         world.node.killAgent();
@@ -109,7 +109,7 @@ class NodeTest {
     void nobodyKillsAPrimaryWhoseDeadmanDiesWhileItsAgentIsFrozen() {
         world.leading();
         world.node.freezeAgent(true);
-        world.node.killDeadman();
+        world.node.killWatchdog();
         world.runs(TTL.multipliedBy(3));
         assertThat(world.postgres.isWritable()).isTrue();
 
@@ -123,7 +123,7 @@ class NodeTest {
         world.leading();
         cutFromEtcd();
         world.node.killAgent();
-        world.node.killDeadman();
+        world.node.killWatchdog();
         var killed = world.time.nowNanos();
         world.attached();
         world.runs(Duration.ofSeconds(2));
@@ -228,7 +228,7 @@ class NodeTest {
         world.heard.clear();
         world.attached();
 
-        assertThat(world.node.agent().map(AgentState::pledge).map(pledge -> pledge.accepted()))
+        assertThat(world.node.agent().map(AgentState::persisted).map(pledge -> pledge.accepted()))
                 .isEqualTo(Optional.of(new Epoch(1)));
     }
 
@@ -264,18 +264,18 @@ class NodeTest {
 
     private void cutFromEtcd() {
         for (var member = 1; member <= 3; member++) {
-            world.network.cut(world.node.place(), Place.ofEtcd(member));
+            world.network.cut(world.node.place(), NetworkHost.ofEtcd(member));
         }
     }
 
     private Duration fencedAfter(long since) {
         return Duration.ofNanos(
-                world.when(since, happening -> happening instanceof Happening.CeasedToBeWritable) - since);
+                world.when(since, traceEvent -> traceEvent instanceof TraceEvent.CeasedToBeWritable) - since);
     }
 
     private long kills(long since) {
         return world.happened.stream()
-                .filter(noted -> noted.atNanos() >= since && noted.happening() instanceof Happening.KillOrdered)
+                .filter(noted -> noted.atNanos() >= since && noted.traceEvent() instanceof TraceEvent.KillOrdered)
                 .count();
     }
 }

@@ -14,12 +14,12 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.GuessedCalibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.world.Network;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.world.NetworkHost;
 import io.matriarch.simulator.world.etcd.VirtualEtcd;
 import io.matriarch.simulator.world.internal.IssuedConfigs;
 import io.matriarch.simulator.world.postgres.VirtualPostgres;
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 /** Two nodes, of which most tests need the first only, etcd, an orchestrator's connector, and all that was heard. */
 final class NodeWorld {
 
-    static final Place ORCHESTRATOR = Place.ofOrchestrator(1);
+    static final NetworkHost ORCHESTRATOR = NetworkHost.ofOrchestrator(1);
     static final InstanceId SELF = InstanceId.parse("pg-test-1");
     static final InstanceId OTHER = InstanceId.parse("pg-test-2");
     static final NodeAddress ADDRESS = new NodeAddress("10.0.0.1");
@@ -40,17 +40,17 @@ final class NodeWorld {
     static final Timings TIMINGS = Timings.of(ClusterSettings.DEFAULT_RTO);
 
     /** Something that happened. */
-    record Noted(long atNanos, Happening happening) {}
+    record Noted(long atNanos, TraceEvent traceEvent) {}
 
     /** What a link's listener heard. */
     record Heard(long atNanos, LinkEvent event) {}
 
     final VirtualTime time = new VirtualTime();
     final Calibration calibration = GuessedCalibration.guessed();
-    final Chance chance = new Chance(7);
-    final Network network = new Network(time, chance.of("network"), calibration.network());
+    final RandomSource randomSource = new RandomSource(7);
+    final Network network = new Network(time, randomSource.of("network"), calibration.network());
     final History history = new History(time, History.Precision.WORDS);
-    final VirtualEtcd etcd = new VirtualEtcd(time, chance, calibration, network, history);
+    final VirtualEtcd etcd = new VirtualEtcd(time, randomSource, calibration, network, history);
     final VirtualPostgres postgres = postgres(SELF, ADDRESS);
     final VirtualPostgres otherPostgres = postgres(OTHER, OTHER_ADDRESS);
     final Node node = node(SELF, ADDRESS, postgres);
@@ -61,17 +61,17 @@ final class NodeWorld {
     final List<FenceOutcome> fences = new ArrayList<>();
 
     NodeWorld() {
-        history.listen((at, happening) -> happened.add(new Noted(at, happening)));
+        history.listen((at, traceEvent) -> happened.add(new Noted(at, traceEvent)));
     }
 
     private VirtualPostgres postgres(InstanceId instance, NodeAddress address) {
         return new VirtualPostgres(
-                instance, address, time, chance, calibration, network, at -> at(at).map(Node::postgres), history);
+                instance, address, time, randomSource, calibration, network, at -> at(at).map(Node::postgres), history);
     }
 
     private Node node(InstanceId instance, NodeAddress address, VirtualPostgres server) {
         return new Node(
-                instance, address, time, chance, calibration, network, server, etcd, _ -> Optional.empty(), history);
+                instance, address, time, randomSource, calibration, network, server, etcd, _ -> Optional.empty(), history);
     }
 
     private Optional<Node> at(NodeAddress address) {
@@ -80,8 +80,8 @@ final class NodeWorld {
                 : address.equals(OTHER_ADDRESS) ? Optional.of(other) : Optional.empty();
     }
 
-    VirtualConnector connector(Place orchestrator) {
-        return new VirtualConnector(orchestrator, this::at, time, chance, calibration, network, history, new IssuedConfigs(time).guard());
+    VirtualConnector connector(NetworkHost orchestrator) {
+        return new VirtualConnector(orchestrator, this::at, time, randomSource, calibration, network, history, new IssuedConfigs(time).guard());
     }
 
     static NodeProfile profile() {
@@ -144,18 +144,18 @@ final class NodeWorld {
 
     // What tests ask
 
-    <E extends Happening> List<E> all(Class<E> kind) {
+    <E extends TraceEvent> List<E> all(Class<E> kind) {
         return happened.stream()
-                .map(Noted::happening)
+                .map(Noted::traceEvent)
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .toList();
     }
 
     /** When something of that kind happened first, at {@code since} or later; that is expected. */
-    long when(long since, Predicate<Happening> what) {
+    long when(long since, Predicate<TraceEvent> what) {
         return happened.stream()
-                .filter(noted -> noted.atNanos() >= since && what.test(noted.happening()))
+                .filter(noted -> noted.atNanos() >= since && what.test(noted.traceEvent()))
                 .findFirst()
                 .orElseThrow()
                 .atNanos();

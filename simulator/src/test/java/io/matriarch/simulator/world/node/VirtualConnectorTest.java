@@ -8,8 +8,8 @@ import io.matriarch.node.NodeConnector.Reach;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.world.Place;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.world.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
@@ -24,8 +24,8 @@ class VirtualConnectorTest {
 
         assertThat(world.events().getFirst()).isEqualTo(new LinkEvent.Progress("starting the agent"));
         assertThat(world.isAttached()).isTrue();
-        assertThat(world.all(Happening.AgentStarted.class)).hasSize(1);
-        assertThat(world.all(Happening.Heard.class)).isNotEmpty();
+        assertThat(world.all(TraceEvent.AgentStarted.class)).hasSize(1);
+        assertThat(world.all(TraceEvent.Heard.class)).isNotEmpty();
     }
 
     @Test
@@ -35,7 +35,7 @@ class VirtualConnectorTest {
         world.attached();
 
         assertThat(world.events().getFirst()).isInstanceOf(LinkEvent.Attached.class);
-        assertThat(world.all(Happening.AgentStarted.class)).hasSize(1);
+        assertThat(world.all(TraceEvent.AgentStarted.class)).hasSize(1);
     }
 
     @Test
@@ -81,11 +81,11 @@ class VirtualConnectorTest {
         link.send(NodeWorld.lead(1));
         link.send(NodeWorld.lead(2));
         world.runs(Duration.ofSeconds(2));
-        world.network.mend(NodeWorld.ORCHESTRATOR, world.node.place());
+        world.network.restore(NodeWorld.ORCHESTRATOR, world.node.place());
         world.runs(Duration.ofSeconds(2));
 
         assertThat(world.isAttached()).isTrue();
-        assertThat(world.node.agent().orElseThrow().pledge().accepted()).isEqualTo(new Epoch(2));
+        assertThat(world.node.agent().orElseThrow().persisted().accepted()).isEqualTo(new Epoch(2));
     }
 
     @Test
@@ -99,7 +99,7 @@ class VirtualConnectorTest {
         assertThat(world.events()).doesNotHaveAnyElementsOfTypes(LinkEvent.Lost.class);
         assertThat(world.events().stream().filter(event -> event instanceof LinkEvent.Received(FromAgent.StaleEpoch _)))
                 .isEmpty();
-        assertThat(world.all(Happening.Heard.class))
+        assertThat(world.all(TraceEvent.Heard.class))
                 .extracting(heard -> heard.report().sequence())
                 .isSorted();
     }
@@ -119,31 +119,31 @@ class VirtualConnectorTest {
         assertThat(world.events().getFirst())
                 .isEqualTo(new LinkEvent.Progress("replacing the agent, process 1: it was stopped by a signal"));
         assertThat(world.isAttached()).isTrue();
-        assertThat(world.all(Happening.AgentStarted.class)).hasSize(2);
+        assertThat(world.all(TraceEvent.AgentStarted.class)).hasSize(2);
     }
 
     @Test
     void givesAnAgentTimeThatWasJustStarted() {
         world.open();
-        while (world.all(Happening.AgentStarted.class).isEmpty()) {
+        while (world.all(TraceEvent.AgentStarted.class).isEmpty()) {
             world.time.advance();
         }
         world.node.clockRate(0.05);
         var other = new ArrayList<LinkEvent>();
-        world.connector(Place.ofOrchestrator(2)).open(NodeWorld.profile(), other::add);
+        world.connector(NetworkHost.ofOrchestrator(2)).open(NodeWorld.profile(), other::add);
         world.runs(Duration.ofSeconds(10));
         world.node.clockRate(1);
         world.runs(Duration.ofSeconds(3));
 
         assertThat(other).hasAtLeastOneElementOfType(LinkEvent.Attached.class);
         assertThat(world.isAttached()).isTrue();
-        assertThat(world.all(Happening.AgentStarted.class)).hasSize(1);
+        assertThat(world.all(TraceEvent.AgentStarted.class)).hasSize(1);
     }
 
     @Test
     void saysThatAnAgentEndedWhileItStarted() {
         world.open();
-        while (world.all(Happening.AgentStarted.class).isEmpty()) {
+        while (world.all(TraceEvent.AgentStarted.class).isEmpty()) {
             world.time.advance();
         }
         world.node.killAgent();
@@ -197,7 +197,7 @@ class VirtualConnectorTest {
         link.close();
         world.runs(Duration.ofSeconds(1));
 
-        assertThat(world.node.agent().orElseThrow().pledge().accepted()).isEqualTo(new Epoch(3));
+        assertThat(world.node.agent().orElseThrow().persisted().accepted()).isEqualTo(new Epoch(3));
         assertThat(world.node.agent().orElseThrow().channels()).isEmpty();
     }
 
@@ -210,9 +210,9 @@ class VirtualConnectorTest {
         assertThat(world.events().getLast()).isInstanceOf(LinkEvent.Lost.class);
         assertThat(world.node.agent().orElseThrow().channels()).hasSize(1);
 
-        world.network.mend(NodeWorld.ORCHESTRATOR, world.node.place());
+        world.network.restore(NodeWorld.ORCHESTRATOR, world.node.place());
         world.runs(Duration.ofSeconds(10));
-        assertThat(world.node.agent().orElseThrow().pledge().accepted()).isEqualTo(new Epoch(3));
+        assertThat(world.node.agent().orElseThrow().persisted().accepted()).isEqualTo(new Epoch(3));
         assertThat(world.node.agent().orElseThrow().channels()).isEmpty();
     }
 
@@ -249,7 +249,7 @@ class VirtualConnectorTest {
         world.fence();
         world.runs(Duration.ofSeconds(15));
         assertThat(world.fences).hasSize(2).last().isEqualTo(new FenceOutcome.TimedOut());
-        assertThat(world.all(Happening.KillOrdered.class))
+        assertThat(world.all(TraceEvent.KillOrdered.class))
                 .noneMatch(killed -> killed.by().equals(NodeWorld.ORCHESTRATOR.name()));
     }
 
@@ -262,8 +262,8 @@ class VirtualConnectorTest {
         assertThat(world.fences).containsExactly(new FenceOutcome.Fenced());
         assertThat(world.postgres.isRunning()).isFalse();
         assertThat(world.node.agent()).isEmpty();
-        assertThat(world.all(Happening.FenceBegun.class)).hasSize(1);
-        assertThat(world.all(Happening.FenceEnded.class)).hasSize(1);
+        assertThat(world.all(TraceEvent.FenceBegun.class)).hasSize(1);
+        assertThat(world.all(TraceEvent.FenceEnded.class)).hasSize(1);
     }
 
     @Test

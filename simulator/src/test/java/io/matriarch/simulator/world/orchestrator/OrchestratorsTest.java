@@ -6,7 +6,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.CommandAnswer;
 import io.matriarch.cluster.HandoverProgress;
 import io.matriarch.cluster.HandoverWork;
-import io.matriarch.cluster.Surroundings;
+import io.matriarch.cluster.ClusterDependencies;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.Lifecycle;
@@ -23,11 +23,11 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.GuessedCalibration;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.runtime.Persisted;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.runtime.JournalRow;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ class OrchestratorsTest {
 
     private History history;
     private Orchestrators orchestrators;
-    private final List<Happening> happened = new ArrayList<>();
+    private final List<TraceEvent> happened = new ArrayList<>();
     private final List<CommandAnswer> answers = new ArrayList<>();
     private final TreeMap<Integer, SilentAgents> agents = new TreeMap<>();
 
@@ -78,21 +78,21 @@ class OrchestratorsTest {
         answers.clear();
         agents.clear();
         history = new History(runtime.time(), History.Precision.WORDS);
-        history.listen((at, happening) -> happened.add(happening));
+        history.listen((at, traceEvent) -> happened.add(traceEvent));
         var ids = new int[1];
-        var chance = new Chance(seed);
+        var randomSource = new RandomSource(seed);
         orchestrators =
-                new Orchestrators(runtime, runtime.time(), chance, GuessedCalibration.guessed(), history, CLUSTER, number -> {
+                new Orchestrators(runtime, runtime.time(), randomSource, GuessedCalibration.guessed(), history, CLUSTER, number -> {
                     var mine = new SilentAgents(runtime.time());
                     agents.put(number, mine);
-                    return new Surroundings(
+                    return new ClusterDependencies(
                             mine,
                             mine,
                             orchestrators.journalHead(),
                             runtime.time(),
                             runtime.time()::nowNanos,
                             () -> new OperationId("op-" + ++ids[0]),
-                            instance -> chance.of("supervisor " + instance),
+                            instance -> randomSource.of("supervisor " + instance),
                             Optional.empty(),
                             (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
                 });
@@ -105,7 +105,7 @@ class OrchestratorsTest {
 
         assertThat(answers).singleElement().isInstanceOf(CommandAnswer.Accepted.class);
         assertThat(orchestrators.journal())
-                .extracting(Persisted::event)
+                .extracting(JournalRow::event)
                 .hasAtLeastOneElementOfType(BootstrapStarted.class);
         assertThat(assigned(1)).hasAtLeastOneElementOfType(Assignment.Lead.class);
         assertThat(orchestrators.failures()).isEmpty();
@@ -164,8 +164,8 @@ class OrchestratorsTest {
         until(9);
         assertThat(agents.get(1).told()).isEqualTo(told);
         assertThat(happened)
-                .filteredOn(Happening.OrchestratorEnded.class::isInstance)
-                .containsExactly(new Happening.OrchestratorEnded("orchestrator-1", "crashed"));
+                .filteredOn(TraceEvent.OrchestratorEnded.class::isInstance)
+                .containsExactly(new TraceEvent.OrchestratorEnded("orchestrator-1", "crashed"));
     }
 
     @Test
@@ -194,7 +194,7 @@ class OrchestratorsTest {
     @Test
     void letOneOfTwoLiveActorsPersistEachEvent() {
         builtCluster();
-        orchestrators.twoLive(true);
+        orchestrators.splitBrain(true);
         until(10);
         for (var round = 0; round < 10; round++) {
             orchestrators.execute(
@@ -202,23 +202,23 @@ class OrchestratorsTest {
             until(20 + 10 * round);
         }
         assertThat(orchestrators.journal())
-                .extracting(Persisted::sequenceNumber)
+                .extracting(JournalRow::sequenceNumber)
                 .doesNotHaveDuplicates()
                 .isSorted();
         assertThat(orchestrators.journal())
-                .extracting(Persisted::event)
+                .extracting(JournalRow::event)
                 .hasAtLeastOneElementOfType(ClusterPaused.class);
-        orchestrators.twoLive(false);
+        orchestrators.splitBrain(false);
         until(150);
         assertThat(happened)
-                .filteredOn(Happening.OrchestratorEnded.class::isInstance)
+                .filteredOn(TraceEvent.OrchestratorEnded.class::isInstance)
                 .hasSize(1);
     }
 
     @Test
     void learnWhatTheOtherHasWrittenAlsoWhenTheyHaveNothingToWrite() {
         builtCluster();
-        orchestrators.twoLive(true);
+        orchestrators.splitBrain(true);
         until(10);
         orchestrators.execute(new ClusterCommand.Pause(), answers::add);
         until(20);
@@ -234,7 +234,7 @@ class OrchestratorsTest {
         until(60);
         assertThat(view().state().lifecycle()).isEqualTo(Lifecycle.MANAGED);
         assertThat(orchestrators.failures()).isEmpty();
-        assertThat(happened).noneMatch(Happening.OrchestratorEnded.class::isInstance);
+        assertThat(happened).noneMatch(TraceEvent.OrchestratorEnded.class::isInstance);
     }
 
     @Test
@@ -243,7 +243,7 @@ class OrchestratorsTest {
         orchestrators.journalDown(true);
         orchestrators.execute(new ClusterCommand.Pause(), answers::add);
         until(30);
-        assertThat(happened).hasAtLeastOneElementOfType(Happening.PersistFailed.class);
+        assertThat(happened).hasAtLeastOneElementOfType(TraceEvent.PersistFailed.class);
         assertThat(answers).hasSize(1);
         orchestrators.journalDown(false);
         until(45);
@@ -277,17 +277,17 @@ class OrchestratorsTest {
         until(6);
         assertThat(answers).hasSize(1);
         assertThat(happened)
-                .filteredOn(Happening.PersistFailed.class::isInstance)
+                .filteredOn(TraceEvent.PersistFailed.class::isInstance)
                 .last()
                 .isInstanceOfSatisfying(
-                        Happening.PersistFailed.class,
+                        TraceEvent.PersistFailed.class,
                         failed -> assertThat(failed.committed()).isTrue());
         orchestrators.journalAmbiguous(0);
         until(20);
         assertThat(view().state().paused()).isTrue();
         orchestrators.execute(new ClusterCommand.Resume(), answers::add);
         until(21);
-        assertThat(orchestrators.journal()).extracting(Persisted::event).last().isInstanceOf(ClusterResumed.class);
+        assertThat(orchestrators.journal()).extracting(JournalRow::event).last().isInstanceOf(ClusterResumed.class);
     }
 
     @Test

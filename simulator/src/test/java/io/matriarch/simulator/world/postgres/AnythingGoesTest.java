@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import io.matriarch.simulator.time.Chance;
+import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,30 +17,30 @@ class AnythingGoesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static long run(long seed) {
-        var herd = new Herd(3, seed);
-        herd.bootstrap();
-        herd.join(2, 1);
-        herd.join(3, 1);
-        var random = new Chance(seed).of("anything");
+        var cluster = new TestServers(3, seed);
+        cluster.bootstrap();
+        cluster.join(2, 1);
+        cluster.join(3, 1);
+        var random = new RandomSource(seed).of("anything");
         for (var step = 0; step < 120; step++) {
-            disturb(herd, 1 + random.nextInt(3), random);
+            disturb(cluster, 1 + random.nextInt(3), random);
             if (random.nextInt(4) == 0) {
-                order(herd, 1 + random.nextInt(3), 1 + random.nextInt(3), random);
+                order(cluster, 1 + random.nextInt(3), 1 + random.nextInt(3), random);
             }
             for (var write = 0; write < 10; write++) {
-                herd.beginWrite(1 + write % 3);
-                herd.pass(Duration.ofMillis(random.nextInt(100)));
+                cluster.beginWrite(1 + write % 3);
+                cluster.pass(Duration.ofMillis(random.nextInt(100)));
             }
-            for (var server : herd.servers) {
-                server.look(server.drawLookNanos(), 0, _ -> {});
+            for (var server : cluster.servers) {
+                server.checkHealth(server.drawHealthCheckNanos(), 0, _ -> {});
                 assertThat(server.position().value()).isNotNegative();
             }
         }
-        return herd.history.digest();
+        return cluster.history.digest();
     }
 
-    private static void disturb(Herd herd, int seq, RandomGenerator random) {
-        var server = herd.server(seq);
+    private static void disturb(TestServers cluster, int seq, RandomGenerator random) {
+        var server = cluster.server(seq);
         var on = random.nextBoolean();
         switch (random.nextInt(14)) {
             case 0 -> server.killPostmaster();
@@ -54,13 +54,13 @@ class AnythingGoesTest {
             case 8 -> server.hostCrashed(on);
             case 9, 10 -> server.hostBooted();
             case 11 -> server.stall(on);
-            case 12 -> herd.cutOff(seq);
-            default -> herd.network.heal();
+            case 12 -> cluster.cutOff(seq);
+            default -> cluster.network.heal();
         }
     }
 
-    private static void order(Herd herd, int seq, int other, RandomGenerator random) {
-        var leader = Herd.upstream(other);
+    private static void order(TestServers cluster, int seq, int other, RandomGenerator random) {
+        var leader = TestServers.upstream(other);
         var works = List.of(
                 new ServerWork.StartPrimary(),
                 new ServerWork.StartStandby(leader),
@@ -69,7 +69,7 @@ class AnythingGoesTest {
                 new ServerWork.Promote(PATIENCE, Optional.empty()),
                 new ServerWork.Follow(leader),
                 new ServerWork.Stop(PATIENCE),
-                new ServerWork.Stop(PATIENCE, Optional.of(Herd.instance(other))),
+                new ServerWork.Stop(PATIENCE, Optional.of(TestServers.instance(other))),
                 new ServerWork.Clone(leader),
                 new ServerWork.Rewind(leader),
                 new ServerWork.CheckFit(leader),
@@ -79,9 +79,9 @@ class AnythingGoesTest {
                 new ServerWork.Inspect(),
                 new ServerWork.DiscardReplaced(),
                 new ServerWork.Adopt());
-        herd.begin(seq, works.get(random.nextInt(works.size())), _ -> {});
+        cluster.begin(seq, works.get(random.nextInt(works.size())), _ -> {});
         if (random.nextInt(8) == 0) {
-            herd.server(seq).kill(VirtualPostgres.WATCH, _ -> {});
+            cluster.server(seq).kill(VirtualPostgres.WATCH, _ -> {});
         }
     }
 
@@ -95,39 +95,39 @@ class AnythingGoesTest {
     @Test
     void afterwardsEverythingComesRightAgain() {
         for (var seed = 1; seed <= 30; seed++) {
-            var herd = new Herd(3, seed);
-            herd.bootstrap();
-            herd.join(2, 1);
-            herd.join(3, 1);
-            var random = new Chance(seed).of("anything");
+            var cluster = new TestServers(3, seed);
+            cluster.bootstrap();
+            cluster.join(2, 1);
+            cluster.join(3, 1);
+            var random = new RandomSource(seed).of("anything");
             for (var step = 0; step < 60; step++) {
-                disturb(herd, 2 + random.nextInt(2), random);
-                herd.beginWrite(1);
-                herd.pass(Duration.ofMillis(random.nextInt(2_000)));
+                disturb(cluster, 2 + random.nextInt(2), random);
+                cluster.beginWrite(1);
+                cluster.pass(Duration.ofMillis(random.nextInt(2_000)));
             }
-            heal(herd);
+            heal(cluster);
             for (var seq = 2; seq <= 3; seq++) {
-                if (herd.look(seq).state() != ServerState.RUNNING) {
-                    herd.done(seq, new ServerWork.StartStandby(Herd.upstream(1)));
+                if (cluster.look(seq).state() != ServerState.RUNNING) {
+                    cluster.done(seq, new ServerWork.StartStandby(TestServers.upstream(1)));
                 }
             }
-            herd.pass(Duration.ofSeconds(25));
-            herd.write(1);
-            herd.pass(Duration.ofSeconds(1));
+            cluster.pass(Duration.ofSeconds(25));
+            cluster.write(1);
+            cluster.pass(Duration.ofSeconds(1));
 
             for (var seq = 2; seq <= 3; seq++) {
-                assertThat(herd.server(seq).position())
+                assertThat(cluster.server(seq).position())
                         .as(
                                 "seed %s, server %s: %s",
-                                seed, seq, herd.server(seq).obstacle())
-                        .isEqualTo(herd.server(1).position());
+                                seed, seq, cluster.server(seq).obstacle())
+                        .isEqualTo(cluster.server(1).position());
             }
         }
     }
 
-    private static void heal(Herd herd) {
-        herd.network.heal();
-        for (var server : herd.servers) {
+    private static void heal(TestServers cluster) {
+        cluster.network.heal();
+        for (var server : cluster.servers) {
             server.hang(false);
             server.stall(false);
             server.fillDisk(false);
@@ -138,6 +138,6 @@ class AnythingGoesTest {
             server.failRewinds(false);
             server.hostBooted();
         }
-        herd.pass(Duration.ofSeconds(15));
+        cluster.pass(Duration.ofSeconds(15));
     }
 }

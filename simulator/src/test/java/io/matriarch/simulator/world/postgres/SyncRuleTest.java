@@ -30,32 +30,32 @@ class SyncRuleTest {
         assertThat(rule.acknowledged(List.of("a", "x"), new long[] {10, 90})).isEqualTo(SyncRule.NOTHING);
     }
 
-    private static Herd synchronous() {
-        var herd = Herd.streaming(3);
-        herd.server(1).commitRule(new SyncRule.Any(1, List.of("pg-test-2", "pg-test-3")));
-        return herd;
+    private static TestServers synchronous() {
+        var cluster = TestServers.streaming(3);
+        cluster.server(1).commitRule(new SyncRule.Any(1, List.of("pg-test-2", "pg-test-3")));
+        return cluster;
     }
 
     @Test
     void aCommitIsAcknowledgedOnceAStandbyHasIt() {
-        var herd = synchronous();
+        var cluster = synchronous();
 
-        var committed = (WriteAnswer.Committed) herd.write(1);
+        var committed = (WriteAnswer.Committed) cluster.write(1);
 
-        assertThat(List.of(herd.server(2), herd.server(3)))
+        assertThat(List.of(cluster.server(2), cluster.server(3)))
                 .anyMatch(server -> server.holds(committed.timeline(), committed.end()));
     }
 
     @Test
     void aCommitWaitsForAStandbyToComeBack() {
-        var herd = synchronous();
-        herd.cutOff(1);
-        var answer = herd.beginWrite(1);
-        herd.pass(Duration.ofSeconds(20));
+        var cluster = synchronous();
+        cluster.cutOff(1);
+        var answer = cluster.beginWrite(1);
+        cluster.pass(Duration.ofSeconds(20));
         assertThat(answer).hasNullValue();
 
-        herd.network.heal();
-        herd.until(() -> answer.get() != null);
+        cluster.network.heal();
+        cluster.until(() -> answer.get() != null);
         assertThat(answer.get()).isInstanceOf(WriteAnswer.Committed.class);
     }
 }

@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 final class ArchiveComparison {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveComparison.class);
-    private static final int MOST_GAPS = 4;
+    private static final int MAX_GAPS = 4;
 
     /** The archive's queue would drop more than this again. */
-    private static final int MOST_OFFERED = 128;
+    private static final int MAX_OFFERED = 128;
 
     private final Path data;
     private final ServerFiles files;
@@ -90,7 +90,7 @@ final class ArchiveComparison {
             return new Result(
                     emptied(true).toList(),
                     Optional.of(repository.name() + " has no backup")
-                            .filter(_ -> declared.beginsByItself() || emptiedFrom.isPresent()),
+                            .filter(_ -> declared.takesFirstBackup() || emptiedFrom.isPresent()),
                     List.of(),
                     archives);
         }
@@ -112,7 +112,7 @@ final class ArchiveComparison {
     }
 
     /** A checkpoint would remove what the former primary has not archived while a large archive is listed for the first time. */
-    synchronized void offerRecent(SystemIdentifier system, Archiver.Status archiver) {
+    synchronized void archiveRecentAgain(SystemIdentifier system, Archiver.Status archiver) {
         if (caughtUp.equals(Optional.of(archiver.timeline()))) {
             return;
         }
@@ -122,7 +122,7 @@ final class ArchiveComparison {
                     .current()
                     .filter(archive -> archive.system().equals(system));
             if (current.isPresent()) {
-                offerRecent(current.get(), new HistoryFiles(data, files).read(archiver.timeline()), archiver);
+                archiveRecentAgain(current.get(), new HistoryFiles(data, files).read(archiver.timeline()), archiver);
                 caughtUp = Optional.of(archiver.timeline());
             }
         } catch (IOException e) {
@@ -130,7 +130,7 @@ final class ArchiveComparison {
         }
     }
 
-    private void offerRecent(Stanza.Archive current, TimelineHistory history, Archiver.Status archiver)
+    private void archiveRecentAgain(Stanza.Archive current, TimelineHistory history, Archiver.Status archiver)
             throws IOException {
         Function<List<SystemArchive.WalRun>, WalPath> path = wal -> pathOf(
                 new SystemArchive(
@@ -141,7 +141,7 @@ final class ArchiveComparison {
             var recent = path.apply(repository
                     .listing(current)
                     .runsFrom(sound.getLast().backup().from().value() / current.segmentBytes()));
-            offerAgain(recent, recent.reach(sound.getLast()).end(), archiver.nextSegment(current.segmentBytes()));
+            archiveAgain(recent, recent.reach(sound.getLast()).end(), archiver.nextSegment(current.segmentBytes()));
             offered = "";
         }
     }
@@ -184,14 +184,14 @@ final class ArchiveComparison {
         var path = pathOf(archive, history);
         if (archives && !archive.forks().containsAll(Timelines.forks(Timelines.of(path)))) {
             var name = TimelineHistory.fileName(history.current());
-            if (!UnarchivedWal.offerAgain(data, name)) {
+            if (!UnarchivedWal.archiveAgain(data, name)) {
                 files.touch(data.resolve("pg_wal/archive_status").resolve(name + ".ready"));
             }
         }
         var sound = soundOn(path);
         var isRepaired = archives
                 && !sound.isEmpty()
-                && offerAgain(path, path.reach(sound.getLast()).end(), archiver.nextSegment(archive.segmentBytes()));
+                && archiveAgain(path, path.reach(sound.getLast()).end(), archiver.nextSegment(archive.segmentBytes()));
         known = gaps(path, archiver);
         var gaps = known.stream().filter(gap -> !(gap.open() && isRepaired)).toList();
         var damaged = archive.backups().reversed().stream()
@@ -246,7 +246,7 @@ final class ArchiveComparison {
                 .toList();
         return ends.reversed().stream()
                 .filter(end -> end < archiver.nextSegment(path.archive().segmentBytes()))
-                .limit(MOST_GAPS)
+                .limit(MAX_GAPS)
                 .map(end -> new ArchiveHealth.Gap(repository.name(), path.nameOf(end), end.equals(ends.getLast())))
                 .toList()
                 .reversed();
@@ -257,7 +257,7 @@ final class ArchiveComparison {
      *
      * @return whether pg_wal has all that is missing
      */
-    private boolean offerAgain(WalPath path, long first, long limit) throws IOException {
+    private boolean archiveAgain(WalPath path, long first, long limit) throws IOException {
         if (first >= limit || offered.equals(path.nameOf(first))) {
             offered = first >= limit && !offered.equals(path.nameOf(first)) ? "" : offered;
             return false;
@@ -265,11 +265,11 @@ final class ArchiveComparison {
         offered = path.nameOf(first);
         var missing = LongStream.range(first, limit)
                 .filter(segment -> !path.has(segment))
-                .limit(MOST_OFFERED)
+                .limit(MAX_OFFERED)
                 .mapToObj(path::nameOf)
                 .toList();
         for (var name : missing) {
-            if (!UnarchivedWal.offerAgain(data, name)) {
+            if (!UnarchivedWal.archiveAgain(data, name)) {
                 return false;
             }
         }

@@ -27,7 +27,7 @@ public record ArchiveQueue(Home home, ServerFiles files) {
                 Files.deleteIfExists(file);
             } else if (disk.isPresent()) {
                 var limits = new DiskLimits(disk.get().totalBytes());
-                files.configure(file, "%d %d\n".formatted(limits.cleanUp(), limits.refuseWrites() / 2));
+                files.updateWithoutSync(file, "%d %d\n".formatted(limits.cleanUp(), limits.refuseWrites() / 2));
             }
         } catch (IOException e) {
             LOG.warn("cannot limit the archive's queue: {}", e.toString());

@@ -33,7 +33,7 @@ public final class ArchiveWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveWatch.class);
     private static final Duration LONGEST_HANDOVER = Duration.ofSeconds(10);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
     private final Home home;
     private final ServerFiles files;
@@ -45,9 +45,9 @@ public final class ArchiveWatch {
     private final BackupRetries retries;
     private final Map<BackrestRepository, ArchiveComparison> comparisons = new ConcurrentHashMap<>();
     private volatile String owedAndArchived = "";
-    private volatile Optional<Seen> seen = Optional.empty();
+    private volatile Optional<Observed> observed = Optional.empty();
 
-    private record Seen(ArchiveHealth health, long generation) {}
+    private record Observed(ArchiveHealth health, long generation) {}
 
     public ArchiveWatch(
             Home home, OsAccount account, Waiting waiting, BackupRetries retries, StanzaOwnership ownership) {
@@ -63,18 +63,18 @@ public final class ArchiveWatch {
 
     /** As of the last check as primary. */
     public Optional<ArchiveHealth> health() {
-        return seen.map(last -> new ArchiveHealth(
+        return observed.map(last -> new ArchiveHealth(
                 last.health().gaps(),
                 last.health().backupNeeded().filter(_ -> retries.mayAsk(last.generation())),
                 last.health().damagedBackups(),
                 last.health().archivedAt()));
     }
 
-    /** @param hasRoom whether WAL may be written to repository 1 or 2 */
+    /** @param hasSpace whether WAL may be written to repository 1 or 2 */
     public ArchiveReport asStandby(
-            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom)
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasSpace)
             throws IOException {
-        seen = Optional.empty();
+        observed = Optional.empty();
         var reports = new ArrayList<ArchiveReport>();
         for (var repository : repositories) {
             // A standby has to know whether it may archive before it is promoted.
@@ -86,22 +86,22 @@ public final class ArchiveWatch {
         }
         // The successor at the other site archives to another stanza.
         var isDemoted = SitePair.isIn(settings.cluster())
-                && settings.cluster().inside().upstream().isPresent();
+                && settings.cluster().databaseSettings().upstream().isPresent();
         var local = repositories.stream()
-                .filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasRoom.test(one.number()))
+                .filter(one -> (isDemoted || !backups.isRemote(one.number())) && hasSpace.test(one.number()))
                 .filter(ownership::mayPush)
                 .toList();
-        return !local.isEmpty() && archiveOwed(settings, local, isDemoted)
+        return !local.isEmpty() && archiveLeftoverWal(settings, local, isDemoted)
                 ? report(settings, repositories.getFirst().info())
                 : reports.getFirst();
     }
 
     public ArchiveReport asPrimary(
-            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasRoom) {
+            ServerSettings settings, BackupSpec backups, List<BackrestRepository> repositories, IntPredicate hasSpace) {
         var generation = retries.generation();
         var status = archiver.status(settings);
         var system = inspection.system();
-        var troubles = new ArrayList<String>();
+        var problems = new ArrayList<String>();
         var reports = new ArrayList<ArchiveReport>();
         var results = new ArrayList<ArchiveComparison.Result>();
         // With two, PostgreSQL also fails for the one that is down, while the other gets its WAL.
@@ -110,10 +110,10 @@ public final class ArchiveWatch {
         var unarchived = 0;
         comparisons.keySet().retainAll(repositories);
         repositories.stream()
-                .filter(one -> archives && system.isPresent() && hasRoom.test(one.number()) && ownership.mayPush(one))
-                .forEach(one -> comparisonOf(one).offerRecent(system.orElseThrow(), status.orElseThrow()));
+                .filter(one -> archives && system.isPresent() && hasSpace.test(one.number()) && ownership.mayPush(one))
+                .forEach(one -> comparisonOf(one).archiveRecentAgain(system.orElseThrow(), status.orElseThrow()));
         for (var repository : repositories) {
-            var isWritable = hasRoom.test(repository.number());
+            var isWritable = hasSpace.test(repository.number());
             try {
                 var stanza = isWritable || !ownership.mayPush(repository)
                         ? ownership.makeReady(settings, repository)
@@ -128,7 +128,7 @@ public final class ArchiveWatch {
                             .compare(system.get(), status.get(), archives && isWritable, backups));
                 }
             } catch (IOException e) {
-                troubles.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
+                problems.add((repositories.size() > 1 ? repository.name() + ": " : "") + e.getMessage());
                 if (e instanceof StanzaOwnership.NotOwned || !ownership.mayPush(repository)) {
                     unarchived++;
                 }
@@ -143,9 +143,9 @@ public final class ArchiveWatch {
         return new ArchiveReport(
                 first.map(ArchiveReport::backups).orElse(List.of()),
                 first.flatMap(ArchiveReport::archivedUpTo),
-                troubles.isEmpty()
-                        ? status.flatMap(known -> known.trouble(backups.archiveTimeout()))
-                        : Optional.of(String.join("; ", troubles)),
+                problems.isEmpty()
+                        ? status.flatMap(known -> known.problem(backups.archiveTimeout()))
+                        : Optional.of(String.join("; ", problems)),
                 Optional.empty(),
                 Optional.of(unarchived == repositories.size()),
                 Optional.empty());
@@ -162,7 +162,7 @@ public final class ArchiveWatch {
                         && (result.damagedBackups().isEmpty() || damage.read().isEmpty()))
                 .flatMap(result -> result.backupNeeded().stream())
                 .findFirst();
-        seen = Optional.of(new Seen(
+        observed = Optional.of(new Observed(
                 new ArchiveHealth(
                         results.stream()
                                 .flatMap(result -> result.gaps().stream())
@@ -195,12 +195,12 @@ public final class ArchiveWatch {
     }
 
     /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. Returns whether there was any. */
-    private boolean archiveOwed(ServerSettings settings, List<BackrestRepository> repositories, boolean isOnlyWriter) {
+    private boolean archiveLeftoverWal(ServerSettings settings, List<BackrestRepository> repositories, boolean isOnlyWriter) {
         var deadline = Deadline.in(LONGEST_HANDOVER, ticker);
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
-            var owed = UnarchivedWal.owed(home.data());
+            var owed = UnarchivedWal.pending(home.data());
             if (owed.isEmpty()
-                    || sql.values(ANSWER, "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'")
+                    || sql.values(QUERY_TIMEOUT, "SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming'")
                             .isEmpty()) {
                 return false;
             }
@@ -216,7 +216,7 @@ public final class ArchiveWatch {
                         repository.ask("--no-archive-async", "archive-push", file.toString());
                     }
                 }
-                UnarchivedWal.isArchived(file);
+                UnarchivedWal.markArchived(file);
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.info("cannot yet archive the WAL left from this server's time as primary: {}", e.getMessage());

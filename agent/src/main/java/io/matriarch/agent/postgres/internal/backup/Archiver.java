@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /** PostgreSQL's archiver on the local primary. */
 public record Archiver(Home home, Waiting waiting) {
 
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** PostgreSQL tries a file three times, and then once a minute. */
@@ -61,7 +61,7 @@ public record Archiver(Home home, Waiting waiting) {
             return Long.parseLong(next, 0, 8, 16) * ((1L << 32) / segmentBytes) + Long.parseLong(next, 8, 16, 16);
         }
 
-        Optional<String> trouble(Duration limit) {
+        Optional<String> problem(Duration limit) {
             if (off) {
                 return Optional.of("WAL is not archived until PostgreSQL is restarted (archive_mode)");
             }
@@ -77,7 +77,7 @@ public record Archiver(Home home, Waiting waiting) {
     /** Empty unless a primary answers. */
     Optional<Status> status(ServerSettings settings) {
         try (var sql = connect(settings)) {
-            return sql.ask(ANSWER, Archiver::status).toOptional();
+            return sql.ask(QUERY_TIMEOUT, Archiver::status).toOptional();
         }
     }
 
@@ -113,22 +113,22 @@ public record Archiver(Home home, Waiting waiting) {
     /** Commits, since recovery to a time stops only at a later commit; creates a restore point; and waits until both are archived. */
     public WalPosition archiveRestorePoint(ServerSettings settings, String name, Duration timeout) throws IOException {
         try (var sql = connect(settings)) {
-            sql.values(ANSWER, "SELECT pg_logical_emit_message(true, 'matriarch', '')");
+            sql.values(QUERY_TIMEOUT, "SELECT pg_logical_emit_message(true, 'matriarch', '')");
             var lsn =
-                    Lsn.parse(sql.values(ANSWER, "SELECT pg_create_restore_point(%s)".formatted(Quoting.literal(name)))
+                    Lsn.parse(sql.values(QUERY_TIMEOUT, "SELECT pg_create_restore_point(%s)".formatted(Quoting.literal(name)))
                             .getFirst());
-            var file = sql.values(ANSWER, "SELECT pg_walfile_name(pg_switch_wal() - 1)")
+            var file = sql.values(QUERY_TIMEOUT, "SELECT pg_walfile_name(pg_switch_wal() - 1)")
                     .getFirst();
             var ready = home.data().resolve("pg_wal/archive_status").resolve(file + ".ready");
             var deadline = waiting.deadline(timeout);
             while (!waiting.until(
                     waiting.deadline(Collections.min(List.of(FAILING, timeout))), POLL, () -> !Files.exists(ready))) {
-                var trouble = status(settings).flatMap(status -> status.trouble(Duration.ZERO));
-                if (trouble.isPresent()
+                var problem = status(settings).flatMap(status -> status.problem(Duration.ZERO));
+                if (problem.isPresent()
                         || deadline.hasPassed()
                         || Thread.currentThread().isInterrupted()) {
                     throw new IOException("WAL file %s was not archived: %s"
-                            .formatted(file, trouble.orElse("timed out after " + Durations.text(timeout))));
+                            .formatted(file, problem.orElse("timed out after " + Durations.text(timeout))));
                 }
             }
             return new WalPosition(timelineOf(file), lsn);

@@ -47,14 +47,14 @@ public final class BackrestBackup {
     private final BackrestFiles files;
     private final ProgramRunner commands;
     private final BackupStandby standby;
-    private final RepositoryRoom room;
+    private final RepositorySpace room;
 
     public BackrestBackup(Home home, OsAccount account, Ticker ticker) {
         this.home = home;
         files = new BackrestFiles(home);
         commands = new ProgramRunner(account, home.directory());
         standby = new BackupStandby(home, commands, ticker);
-        room = new RepositoryRoom(home, DiskSpace::at);
+        room = new RepositorySpace(home, DiskSpace::at);
     }
 
     /** Whether a repository can take a backup. */
@@ -75,7 +75,7 @@ public final class BackrestBackup {
 
     /** Fails unless every repository has the backup. */
     public Outcome take(ServerSettings settings, List<Target> targets, BackupType type, Consumer<Progress> progress) {
-        var backups = settings.cluster().around().backups().orElse(BackupSpec.LOCAL);
+        var backups = settings.cluster().sidecars().backups().orElse(BackupSpec.LOCAL);
         var bytes = ServerFiles.size(home.data());
         var total = Optional.of(bytes * backups.repositories());
         var jobs = IntStream.rangeClosed(1, Math.min(backups.repositories(), targets.size()))
@@ -105,7 +105,7 @@ public final class BackrestBackup {
     }
 
     private Optional<String> obstacle(Job job) {
-        return room.lack(job.backups(), job.repository(), expectedBytes(job));
+        return room.shortage(job.backups(), job.repository(), expectedBytes(job));
     }
 
     /**
@@ -185,7 +185,7 @@ public final class BackrestBackup {
                 words,
                 Map.of("TZ", labelZone(job)),
                 BackrestFiles.IDLE,
-                line -> BackrestInfo.share(line).ifPresent(job.share()));
+                line -> BackrestInfo.progressFraction(line).ifPresent(job.share()));
         var outcome = outcome(ran);
         if (outcome instanceof Outcome.Done) {
             LOG.info("completed {} backup of {} in repository {}", job.type().word(), source, job.repository());
@@ -205,13 +205,13 @@ public final class BackrestBackup {
                         "repo-ls",
                         "backup/" + job.settings().instance().cluster()),
                 SHORT_COMMAND);
-        return zone.after(listed instanceof ProgramRunner.Ran.Exited exited ? exited.output() : "");
+        return zone.after(listed instanceof ProgramRunner.Result.Exited exited ? exited.output() : "");
     }
 
     private boolean usesBlocks(Job job) {
         if (BackrestOptions.wantsBlocks(job.backups(), job.repository())
                 && commands.run(List.of(BackrestFiles.PROGRAM, "version"), SHORT_COMMAND)
-                        instanceof ProgramRunner.Ran.Exited exited) {
+                        instanceof ProgramRunner.Result.Exited exited) {
             var version = BackrestVersion.parse(exited.output());
             version.flatMap(installed -> installed.limitation(job.backups())).ifPresent(LOG::warn);
             return version.filter(BackrestVersion::hasBlocks).isPresent();
@@ -223,14 +223,14 @@ public final class BackrestBackup {
         return "--annotation=" + key + "=" + value;
     }
 
-    private static Outcome outcome(ProgramRunner.Ran ran) {
+    private static Outcome outcome(ProgramRunner.Result ran) {
         return switch (ran) {
-            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
-            case ProgramRunner.Ran.Exited exited -> new Outcome.Failed(BackrestInfo.errors(exited));
-            case ProgramRunner.Ran.TimedOut _ ->
+            case ProgramRunner.Result.Exited exited when exited.succeeded() -> new Outcome.Done();
+            case ProgramRunner.Result.Exited exited -> new Outcome.Failed(BackrestInfo.errors(exited));
+            case ProgramRunner.Result.TimedOut _ ->
                 new Outcome.TimedOut(
                         "the backup was cancelled, or did nothing for " + Durations.text(BackrestFiles.IDLE));
-            case ProgramRunner.Ran.NotStarted(var why) -> new Outcome.Failed(why);
+            case ProgramRunner.Result.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
 

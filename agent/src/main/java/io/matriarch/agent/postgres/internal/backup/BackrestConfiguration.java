@@ -37,7 +37,7 @@ record BackrestConfiguration(
         var lines = new ArrayList<String>();
         lines.add("# Written by Matriarch; changes made here are lost.");
         if (settings.cluster()
-                .inside()
+                .databaseSettings()
                 .origin()
                 .filter(origin -> !origin.archives())
                 .isPresent()) {

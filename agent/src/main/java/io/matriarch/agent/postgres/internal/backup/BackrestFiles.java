@@ -79,11 +79,11 @@ public record BackrestFiles(Home home) {
             // The files that it marks as pushed later would count for the new repository.
             new AsyncArchiver(home).kill();
         }
-        files.configure(configuration(), text.ofAll());
+        files.updateWithoutSync(configuration(), text.ofAll());
         // The script goes by whether repo2.conf exists.
         if (text.backups().repositories() == 2) {
-            files.configure(configuration(1), text.of(1));
-            files.configure(configuration(2), text.of(2));
+            files.updateWithoutSync(configuration(1), text.of(1));
+            files.updateWithoutSync(configuration(2), text.of(2));
         } else {
             Files.deleteIfExists(configuration(2));
             Files.deleteIfExists(configuration(1));
@@ -112,7 +112,7 @@ public record BackrestFiles(Home home) {
     /** A command that sees only repository 1 or 2, under that number. */
     public List<String> commandIn(int repository, ServerSettings settings, String... words) {
         var hasTwo = settings.cluster()
-                .around()
+                .sidecars()
                 .backups()
                 .filter(backups -> backups.repositories() == 2)
                 .isPresent();
@@ -167,7 +167,7 @@ public record BackrestFiles(Home home) {
                         own, SitePair.of(settings.cluster()).map(SitePair::peer).orElse(own))
                 .distinct()
                 .toList();
-        return settings.cluster().inside().upstream().isPresent() ? both.reversed() : both;
+        return settings.cluster().databaseSettings().upstream().isPresent() ? both.reversed() : both;
     }
 
     /** One word of an archive_command or a restore_command. */

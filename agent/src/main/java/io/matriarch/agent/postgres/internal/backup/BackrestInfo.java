@@ -56,7 +56,7 @@ final class BackrestInfo {
     }
 
     /** pgBackRest's error, on one line. */
-    static String errors(ProgramRunner.Ran.Exited exited) {
+    static String errors(ProgramRunner.Result.Exited exited) {
         if (exited.errors().contains("failed to execute") || exited.code() == 127) {
             return "pgbackrest is not installed (Debian: apt-get install pgbackrest): nothing is archived";
         }
@@ -71,7 +71,7 @@ final class BackrestInfo {
      * The copied fraction, from a line such as {@code DETAIL: backup file /data/base/5/1255 (768KB, 3.42%) checksum
      * ...}.
      */
-    static Optional<Double> share(String line) {
+    static Optional<Double> progressFraction(String line) {
         var match = PERCENT.matcher(line);
         return match.find() ? Optional.of(Double.parseDouble(match.group(1)) / 100) : Optional.empty();
     }

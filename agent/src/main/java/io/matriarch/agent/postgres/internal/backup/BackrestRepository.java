@@ -7,9 +7,9 @@ import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ public final class BackrestRepository {
     /** Makes backup.info list the backups that are there. {@code expire} does that first, and without a retention nothing else. */
     public void listBackupsAgain(ServerFiles files) throws IOException {
         var copy = Path.of(configuration + ".listing");
-        files.configure(
+        files.updateWithoutSync(
                 copy,
                 Files.readAllLines(configuration).stream()
                         .filter(line -> !line.startsWith("repo1-retention-"))
@@ -112,15 +112,15 @@ public final class BackrestRepository {
 
     /** The output of a short command. pgBackRest retries a store that is down until its I/O timeout, so that is short too. */
     String ask(String... words) throws IOException {
-        return outputOf(commands.run(impatient(words), TIMEOUT));
+        return outputOf(commands.run(withIoTimeout(words), TIMEOUT));
     }
 
     /** The same for output that grows with the repository. */
     void stream(ProgramRunner.OutputReader reader, String... words) throws IOException {
-        outputOf(commands.stream(impatient(words), Map.of(), TIMEOUT, reader, _ -> {}));
+        outputOf(commands.stream(withIoTimeout(words), Map.of(), TIMEOUT, reader, _ -> {}));
     }
 
-    private List<String> impatient(String... words) {
+    private List<String> withIoTimeout(String... words) {
         return command(Stream.concat(Stream.of(IO_TIMEOUT), Stream.of(words)).toList());
     }
 
@@ -134,12 +134,12 @@ public final class BackrestRepository {
         outputOf(commands.runWhileActive(command(words), BackrestFiles.IDLE, _ -> {}));
     }
 
-    static String outputOf(ProgramRunner.Ran ran) throws IOException {
+    static String outputOf(ProgramRunner.Result ran) throws IOException {
         return switch (ran) {
-            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case ProgramRunner.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
-            case ProgramRunner.Ran.TimedOut _ -> throw new IOException("the backup repository timed out");
-            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Result.Exited exited when exited.succeeded() -> exited.output();
+            case ProgramRunner.Result.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
+            case ProgramRunner.Result.TimedOut _ -> throw new IOException("the backup repository timed out");
+            case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(why);
         };
     }
 
@@ -151,11 +151,11 @@ public final class BackrestRepository {
                     ? stanza
                     : stanza.withNewestWal(listing(stanza.current().get()).newest());
         } catch (IOException | IllegalArgumentException unreadable) {
-            return Stanza.troubled(String.valueOf(unreadable.getMessage()));
+            return Stanza.unreadable(String.valueOf(unreadable.getMessage()));
         }
     }
 
-    private Stanza backups(Optional<Restoration> wanted) throws IOException {
+    private Stanza backups(Optional<RestoreSpec> wanted) throws IOException {
         var path = "backup/%s/backup.info".formatted(cluster);
         var file = list(path).path(".");
         if (file.path("size").asLong() >= CACHED_FROM_BYTES) {
@@ -174,7 +174,7 @@ public final class BackrestRepository {
         }
     }
 
-    private Stanza load(String path, Optional<Restoration> wanted) throws IOException {
+    private Stanza load(String path, Optional<RestoreSpec> wanted) throws IOException {
         return get(path, () -> new BackupInfoFile(wanted), info -> info::read).stanza();
     }
 
@@ -201,7 +201,7 @@ public final class BackrestRepository {
     }
 
     /** Its backups and WAL. After the rollback of an upgrade a system has several archive directories, and recovery reads all of them. */
-    Catalog.Repository read(Optional<Restoration> wanted) {
+    BackupCatalog.Repository read(Optional<RestoreSpec> wanted) {
         try {
             var stanza = backups(wanted);
             var bySystem = stanza.archives().stream()
@@ -214,17 +214,17 @@ public final class BackrestRepository {
                     archives.add(read(described.get(), parts));
                 }
             }
-            return new Catalog.Repository(
+            return new BackupCatalog.Repository(
                     name,
                     archives,
-                    stanza.trouble(),
+                    stanza.problem(),
                     Optional.of(stanza.omitted()).filter(some -> some > 0));
         } catch (IOException | IllegalArgumentException unreadable) {
-            return new Catalog.Repository(name, List.of(), Optional.of(String.valueOf(unreadable.getMessage())));
+            return new BackupCatalog.Repository(name, List.of(), Optional.of(String.valueOf(unreadable.getMessage())));
         }
     }
 
-    Catalog.Repository read() {
+    BackupCatalog.Repository read() {
         return read(Optional.empty());
     }
 

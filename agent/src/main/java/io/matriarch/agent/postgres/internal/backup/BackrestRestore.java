@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres.internal.backup;
 
-import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
@@ -21,9 +21,9 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.ScratchSpace;
 import io.matriarch.recovery.internal.WalPath;
@@ -65,7 +65,7 @@ public final class BackrestRestore {
             ServerSettings settings,
             ClusterName cluster,
             OperationId operation,
-            Restoration restoration,
+            RestoreSpec restoration,
             Consumer<Progress> progress) {
         try {
             RestoreSources.tryInTurn(
@@ -95,7 +95,7 @@ public final class BackrestRestore {
             ServerSettings settings,
             OperationId operation,
             RestoreSources.Source source,
-            Restoration restoration,
+            RestoreSpec restoration,
             Consumer<Progress> progress)
             throws IOException {
         // The programs of a killed agent may still be writing, so each agent has a directory of its own.
@@ -116,7 +116,7 @@ public final class BackrestRestore {
             new DataLayout(home.data(), files).prepare(target);
             copy(recovery, progress);
             var bytes = source.plan().backup().bytes();
-            Consumer<Recovered> replayed =
+            Consumer<RecoveryProgress> replayed =
                     state -> progress.accept(new Progress(bytes, Optional.of(bytes), Optional.of(state)));
             var end = recovery.recover(
                     isSameSystem ? new HistoryFiles(home.data(), files).highest() : new Timeline(1),
@@ -147,7 +147,7 @@ public final class BackrestRestore {
     private boolean isOfSource(ServerSettings settings, Path restored) throws IOException {
         var taker = OwnerId.read(
                 restored.resolve(OwnerId.nameInData(settings.instance().cluster())));
-        return settings.cluster().inside().origin().isPresent()
+        return settings.cluster().databaseSettings().origin().isPresent()
                 && !taker.orElse(OwnerId.ORIGINAL)
                         .equals(new OwnerId(home, files).read().orElse(OwnerId.ORIGINAL));
     }
@@ -155,7 +155,7 @@ public final class BackrestRestore {
     private void copy(BackupRecovery recovery, Consumer<Progress> progress) throws IOException {
         var plan = recovery.source().plan();
         var tablespaces = recovery.source().manifest().tablespaces();
-        var holdings = replacement.holdings(
+        var holdings = replacement.holdingDirectories(
                 recovery.target(), tablespaces, plan.archive().major());
         tablespaces.replaceAll((_, location) -> holdings.get(location));
         var bytes = plan.backup().bytes();
@@ -165,19 +165,19 @@ public final class BackrestRestore {
                 share -> progress.accept(new Progress(
                         (long) (share * bytes),
                         Optional.of(bytes),
-                        Optional.of(new Recovered(plan.backup().label(), Optional.empty())))));
+                        Optional.of(new RecoveryProgress(plan.backup().label(), Optional.empty())))));
     }
 
     /**
      * Builds a replica in {@code fresh}, as pg_basebackup would: the newest backup in the timeline history of {@code
      * leader}, with the WAL that makes it consistent.
      */
-    public Outcome asReplica(InstanceId self, Fitness.Past leader, Path fresh, Consumer<Progress> progress) {
+    public Outcome asReplica(InstanceId self, TimelineCompatibility.WalHistory leader, Path fresh, Consumer<Progress> progress) {
         try {
             var source = newestOnTheWay(self, leader);
             var plan = source.plan();
             var recovery = new BackupRecovery(
-                    home, files, commands, source, Restoration.to(new RecoveryTarget.EndOfBackup()), fresh, 0);
+                    home, files, commands, source, RestoreSpec.to(new RecoveryTarget.EndOfBackup()), fresh, 0);
             copy(recovery, progress);
             recovery.forgetRecoverySettings();
             for (var segment = plan.archive().segmentOf(plan.backup().from());
@@ -204,7 +204,7 @@ public final class BackrestRestore {
         }
     }
 
-    private RestoreSources.Source newestOnTheWay(InstanceId self, Fitness.Past leader) throws IOException {
+    private RestoreSources.Source newestOnTheWay(InstanceId self, TimelineCompatibility.WalHistory leader) throws IOException {
         var repository = sources.repositories().declared(self.cluster()).getFirst();
         return repository.read().archives().stream()
                 .filter(archive -> archive.system().equals(leader.system()))

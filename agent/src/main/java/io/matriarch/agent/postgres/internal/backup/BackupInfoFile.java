@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.internal.server.ShortLines;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,14 +31,14 @@ final class BackupInfoFile {
 
     private static final String REFERENCES = "\"backup-reference\":[";
 
-    private final Optional<Restoration> wanted;
+    private final Optional<RestoreSpec> wanted;
     private final SortedMap<Integer, BackupSelection> backups = new TreeMap<>();
     private final SortedMap<Integer, JsonNode> systems = new TreeMap<>();
     private Optional<StanzaOwner> owner = Optional.empty();
     private int count;
     private int unsoundFull;
 
-    BackupInfoFile(Optional<Restoration> wanted) {
+    BackupInfoFile(Optional<RestoreSpec> wanted) {
         this.wanted = wanted;
     }
 

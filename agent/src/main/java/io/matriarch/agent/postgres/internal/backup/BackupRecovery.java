@@ -21,9 +21,9 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.internal.disk.DiskLimits;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.WalPath;
 import io.matriarch.text.Amounts;
@@ -54,7 +54,7 @@ public record BackupRecovery(
         ServerFiles files,
         ProgramRunner commands,
         RestoreSources.Source source,
-        Restoration restoration,
+        RestoreSpec restoration,
         Path target,
         long reserveBytes) {
 
@@ -78,7 +78,7 @@ public record BackupRecovery(
      * These override the backup's settings. Memory is kept small, and hot standby is off because it would demand the
      * primary's max_connections.
      */
-    private static final List<String> ALONE = List.of(
+    private static final List<String> SINGLE_USER_SETTINGS = List.of(
             "listen_addresses=",
             "unix_socket_directories=",
             "shared_buffers=128MB",
@@ -142,7 +142,7 @@ public record BackupRecovery(
                 () -> BackrestRepository.outputOf(commands.runWhileActive(
                         source.repository().command(words),
                         BackrestFiles.IDLE,
-                        line -> BackrestInfo.share(line).ifPresent(share))),
+                        line -> BackrestInfo.progressFraction(line).ifPresent(share))),
                 this::requireReserves);
     }
 
@@ -197,7 +197,7 @@ public record BackupRecovery(
             boolean protectsTablespaces,
             boolean isCopy,
             Secret password,
-            BiConsumer<Double, Recovered> progress)
+            BiConsumer<Double, RecoveryProgress> progress)
             throws IOException {
         var plan = source.plan();
         var histories = new HistoryFiles(target, files);
@@ -260,7 +260,7 @@ public record BackupRecovery(
     }
 
     /** @param position where replay has ended */
-    public record End(Lsn position, Recovered recovered) {}
+    public record End(Lsn position, RecoveryProgress recovered) {}
 
     /** Debian keeps the configuration outside the data directory, so a backup from before an adoption may have none. */
     private void supplyConfiguration() throws IOException {
@@ -310,7 +310,7 @@ public record BackupRecovery(
     private void replay(String statements, WalPrefetch prefetch) throws IOException {
         var words = new ArrayList<>(List.of(programs().of("postgres").toString(), "--single", "-D", target.toString()));
         Stream.concat(
-                        ALONE.stream(),
+                        SINGLE_USER_SETTINGS.stream(),
                         Stream.of(
                                 "data_directory=" + target,
                                 "restore_command=" + prefetch.restoreCommand(),
@@ -322,17 +322,17 @@ public record BackupRecovery(
         var ran = commands.withShortOutput().runWhileActive(words, input, BackrestFiles.IDLE);
         Files.delete(input);
         switch (ran) {
-            case ProgramRunner.Ran.Exited exited
+            case ProgramRunner.Result.Exited exited
             when exited.succeeded() && !Files.exists(target.resolve("recovery.signal")) -> {}
-            case ProgramRunner.Ran.Exited exited -> throw failure(exited, prefetch.fetched(source.plan()));
-            case ProgramRunner.Ran.TimedOut _ ->
+            case ProgramRunner.Result.Exited exited -> throw failure(exited, prefetch.fetched(source.plan()));
+            case ProgramRunner.Result.TimedOut _ ->
                 throw new IOException(
                         "recovery was cancelled, or did nothing for " + Durations.text(BackrestFiles.IDLE));
-            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(why);
         }
     }
 
-    private IOException failure(ProgramRunner.Ran.Exited exited, FetchedWal fetched) {
+    private IOException failure(ProgramRunner.Result.Exited exited, FetchedWal fetched) {
         if (exited.errors().contains("Tablespace/CREATE") && exited.errors().contains("pg_tblspc")) {
             return new RestoreCheck.LaterTablespace(source.plan());
         }
@@ -351,7 +351,7 @@ public record BackupRecovery(
         return RestorePlan.isSearchedFor(restoration.target()) ? new TargetNotAfterBackup(why) : new IOException(why);
     }
 
-    private static String whyNotRecovered(ProgramRunner.Ran.Exited exited) {
+    private static String whyNotRecovered(ProgramRunner.Result.Exited exited) {
         var said = exited.errors()
                 .lines()
                 .filter(line -> line.matches(".*(last completed transaction|FATAL:|PANIC:|ERROR: \\[|\\[\\w+Error]).*"))

@@ -11,14 +11,14 @@ import java.time.Duration;
 public final class BackupRetries {
 
     private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
 
     private final Ticker ticker;
 
     /** Odd while a backup runs. */
     private long generation;
 
-    private int inVain;
+    private int futileAttempts;
     private Deadline pause;
 
     public BackupRetries(Ticker ticker) {
@@ -36,13 +36,13 @@ public final class BackupRetries {
 
     public synchronized void ended() {
         generation++;
-        pause = Deadline.in(FIRST_PAUSE.multipliedBy(1L << Math.min(inVain++, MOST_DOUBLINGS)), ticker);
+        pause = Deadline.in(FIRST_PAUSE.multipliedBy(1L << Math.min(futileAttempts++, MAX_DOUBLINGS)), ticker);
     }
 
     /** Records that the repositories needed no backup at that generation. */
     synchronized void satisfied(long seenAt) {
         if (isCurrent(seenAt)) {
-            inVain = 0;
+            futileAttempts = 0;
             pause = Deadline.in(Duration.ZERO, ticker);
         }
     }

@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres.internal.backup;
 
 import io.matriarch.protocol.agent.ArchiveReport;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ final class BackupSelection {
     /** The last one fills the places that the others leave. */
     private final List<Window> windows = new ArrayList<>();
 
-    BackupSelection(Optional<Restoration> wanted) {
+    BackupSelection(Optional<RestoreSpec> wanted) {
         wanted.ifPresent(restoration -> {
             windows.add(new Window(1, entry -> restoration.backup().equals(Optional.of(entry.label()))));
             windows.add(new Window(50, entry -> entry.isSound() && entry.endsBefore(restoration.target())));

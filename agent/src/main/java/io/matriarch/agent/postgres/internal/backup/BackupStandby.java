@@ -86,10 +86,10 @@ record BackupStandby(Home home, ProgramRunner commands, Ticker ticker) {
         words.addAll(connection("repo1", member, port));
         words.addAll(List.of(command));
         return switch (commands.run(words, REMOTE_TIMEOUT)) {
-            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case ProgramRunner.Ran.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
-            case ProgramRunner.Ran.TimedOut _ -> throw new IOException("its pgBackRest server timed out");
-            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Result.Exited exited when exited.succeeded() -> exited.output();
+            case ProgramRunner.Result.Exited exited -> throw new IOException(BackrestInfo.errors(exited));
+            case ProgramRunner.Result.TimedOut _ -> throw new IOException("its pgBackRest server timed out");
+            case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(why);
         };
     }
 

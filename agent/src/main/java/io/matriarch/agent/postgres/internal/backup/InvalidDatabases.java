@@ -5,7 +5,7 @@ import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.RestorePlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +102,7 @@ public record InvalidDatabases(Path data, RestoreSources.Source source, WalDump 
     }
 
     /** @param end where replay has ended */
-    void requireNone(Restoration asked, Lsn end) throws IOException {
+    void requireNone(RestoreSpec asked, Lsn end) throws IOException {
         var rows = new String(Files.readAllBytes(file()), StandardCharsets.UTF_8)
                 .lines()
                 .map(line -> line.split("\t", 4))

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.protocol.agent.ArchiveReport;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class ReachedTime {
     }
 
     /** During replay, by the first commit of the segment that is being replayed. */
-    Recovered at(Path segment) {
+    RecoveryProgress at(Path segment) {
         try {
             wal.read(
                     List.of("--rmgr=Transaction", "--limit=1", segment.toString()),
@@ -33,7 +33,7 @@ final class ReachedTime {
         } catch (IOException replayedAndRemoved) {
             // The last time holds until the next segment.
         }
-        return new Recovered(backup.label(), last);
+        return new RecoveryProgress(backup.label(), last);
     }
 
     /** For single-user mode, after recovery. */
@@ -42,9 +42,9 @@ final class ReachedTime {
                 .formatted(Quoting.literal(file.toString()));
     }
 
-    Recovered atEnd() throws IOException {
+    RecoveryProgress atEnd() throws IOException {
         var time = Files.readString(file).strip();
         Files.delete(file);
-        return new Recovered(backup.label(), Optional.of(time.isEmpty() ? backup.endedAt() : Instant.parse(time)));
+        return new RecoveryProgress(backup.label(), Optional.of(time.isEmpty() ? backup.endedAt() : Instant.parse(time)));
     }
 }

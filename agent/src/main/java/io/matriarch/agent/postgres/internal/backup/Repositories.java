@@ -7,10 +7,10 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.backup.SystemArchive;
 import io.matriarch.protocol.internal.job.SideJob;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Deadline;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class Repositories {
     private static final Pattern OPTION = Pattern.compile("repo(\\d)-(.*)", Pattern.DOTALL);
     private static final Pattern LOCATION =
             Pattern.compile("repo1-(type|path|\\w+-(bucket|container|endpoint|account|host|port))=.*");
-    private static final int MOST_FORMER = 3;
+    private static final int MAX_FORMER = 3;
     private static final Duration LONGEST_CATCH_UP = Duration.ofMinutes(10);
     private static final Duration FORMER_TIMEOUT = Duration.ofSeconds(30);
 
@@ -57,7 +57,7 @@ public final class Repositories {
     private final ProgramRunner commands;
     private final Ticker ticker;
     private final Map<String, BackrestRepository> opened = new ConcurrentHashMap<>();
-    private final Map<BackrestRepository, FutureTask<Catalog.Repository>> overdue = new ConcurrentHashMap<>();
+    private final Map<BackrestRepository, FutureTask<BackupCatalog.Repository>> overdue = new ConcurrentHashMap<>();
 
     private volatile Consumer<Duration> beforeReading = _ -> {};
 
@@ -179,7 +179,7 @@ public final class Repositories {
     }
 
     private static void addFormer(Path directory, Map<Path, String> names) throws IOException {
-        var most = names.size() + MOST_FORMER;
+        var most = names.size() + MAX_FORMER;
         try (var entries = Files.list(directory)) {
             for (var file : entries.filter(file -> file.toString().endsWith(".conf") && !names.containsKey(file))
                     .sorted(Comparator.comparingLong(file -> -file.toFile().lastModified()))
@@ -198,7 +198,7 @@ public final class Repositories {
      * Reads the repositories concurrently. A reading that takes too long goes on, so that a later call finds its
      * listing cached.
      */
-    public Catalog read(List<BackrestRepository> repositories, Optional<Restoration> wanted, Duration timeout) {
+    public BackupCatalog read(List<BackrestRepository> repositories, Optional<RestoreSpec> wanted, Duration timeout) {
         var deadline = Deadline.in(timeout, ticker);
         beforeReading.accept(Collections.min(List.of(timeout.dividedBy(3), LONGEST_CATCH_UP)));
         var ofFormer = Deadline.in(Collections.min(List.of(timeout, FORMER_TIMEOUT)), ticker);
@@ -218,10 +218,10 @@ public final class Repositories {
                 .filter(major ->
                         Programs.find(home.binDirectories(), Optional.of(major)) instanceof Programs.Search.Found)
                 .toList();
-        return new Catalog(read, installed, Optional.empty());
+        return new BackupCatalog(read, installed, Optional.empty());
     }
 
-    private FutureTask<Catalog.Repository> startReading(BackrestRepository repository, Optional<Restoration> wanted) {
+    private FutureTask<BackupCatalog.Repository> startReading(BackrestRepository repository, Optional<RestoreSpec> wanted) {
         var running = overdue.get(repository);
         if (running != null && !running.isDone() && wanted.isEmpty()) {
             return running;
@@ -231,8 +231,8 @@ public final class Repositories {
         return task;
     }
 
-    private Catalog.Repository await(
-            BackrestRepository repository, FutureTask<Catalog.Repository> task, Deadline deadline) {
+    private BackupCatalog.Repository await(
+            BackrestRepository repository, FutureTask<BackupCatalog.Repository> task, Deadline deadline) {
         var why = "it is still being listed; try again";
         try {
             return task.get(deadline.leftOrAtLeast(Duration.ZERO).toNanos(), TimeUnit.NANOSECONDS);
@@ -243,6 +243,6 @@ public final class Repositories {
         } catch (ExecutionException bug) {
             why = String.valueOf(bug.getCause());
         }
-        return new Catalog.Repository(repository.name(), List.of(), Optional.of(why));
+        return new BackupCatalog.Repository(repository.name(), List.of(), Optional.of(why));
     }
 }

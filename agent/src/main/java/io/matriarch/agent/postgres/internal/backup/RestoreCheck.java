@@ -9,7 +9,7 @@ import io.matriarch.agent.postgres.internal.server.Inodes;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Tablespaces;
 import io.matriarch.agent.postgres.internal.wal.ReplayedWal;
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.protocol.spec.RecoveryTarget;
 import io.matriarch.recovery.internal.RestorePlan;
@@ -149,7 +149,7 @@ public record RestoreCheck(Home home, RestoreSources.Source source, RecoveryTarg
                 keepsAll ? Long.MAX_VALUE : ScratchSpace.KEPT_WAL_BYTES + WalPrefetch.QUEUE_BYTES);
     }
 
-    private long reserve(Path volume, Supplies.Disk disk) {
+    private long reserve(Path volume, ResourceHeadroom.Disk disk) {
         if (isCopy) {
             return ScratchSpace.reserve(disk);
         }

@@ -3,9 +3,9 @@ package io.matriarch.agent.postgres.internal.backup;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.internal.wal.DataInspection;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.recovery.internal.RestorePlan;
 import io.matriarch.recovery.internal.RestorePlanner;
 import io.matriarch.recovery.internal.TimelineLog;
@@ -39,21 +39,21 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
      *
      * @throws IOException with the reason, if there is none
      */
-    public List<Source> leadingTo(InstanceId self, List<BackrestRepository> among, Restoration restoration)
+    public List<Source> leadingTo(InstanceId self, List<BackrestRepository> among, RestoreSpec restoration)
             throws IOException {
-        var data = inspection.look() instanceof DataDirectory.Present present
+        var data = inspection.inspect() instanceof DataDirectory.Present present
                 ? Optional.of(present)
                 : Optional.<DataDirectory.Present>empty();
 
         var system =
-                restoration.source().map(Restoration.Source::system).or(() -> data.map(DataDirectory.Present::system));
+                restoration.source().map(RestoreSpec.Source::system).or(() -> data.map(DataDirectory.Present::system));
         // An agent knows which timeline is live, but not since when.
         var log = new TimelineLog(data
                 .filter(own -> system.equals(Optional.of(own.system())))
                 .map(own -> new TimelineLog.Period(own.system(), own.timeline(), Instant.MAX, false, Optional.empty()))
                 .stream()
                 .toList());
-        var catalogs = new LinkedHashMap<InstanceId, Catalog>();
+        var catalogs = new LinkedHashMap<InstanceId, BackupCatalog>();
         var catalog = repositories.read(among, Optional.of(restoration), TIMEOUT);
         if (data.isEmpty() && dependsOnAllRepositories(restoration)) {
             requireReadable(catalog);
@@ -73,14 +73,14 @@ public record RestoreSources(Repositories repositories, DataInspection inspectio
     }
 
     /** Any repository may have the latest WAL, and only a time target identifies its timeline by itself. */
-    private static boolean dependsOnAllRepositories(Restoration asked) {
+    private static boolean dependsOnAllRepositories(RestoreSpec asked) {
         return asked.backup().isEmpty()
                 && (asked.target() instanceof RecoveryTarget.EndOfWal
                         || (asked.timeline().isEmpty() && !(asked.target() instanceof RecoveryTarget.Moment)));
     }
 
     /** For a new cluster, which has no plan that could warn of it. */
-    private static void requireReadable(Catalog catalog) throws IOException {
+    private static void requireReadable(BackupCatalog catalog) throws IOException {
         for (var repository : catalog.repositories()) {
             if (repository.name().startsWith("repo") && repository.problem().isPresent()) {
                 throw new IOException(

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
  * identifier, and pgBackRest keeps an archive for each.
  *
  * @param archives one for each system, oldest first; WAL is pushed to the last
- * @param trouble why it could not be read
+ * @param problem why it could not be read
  * @param owner empty if no backup names one
  * @param omitted how many backups {@link BackupSelection} has left out
  * @param unsoundFull how many full backups are damaged or unusable, the omitted ones included
  */
 public record Stanza(
-        List<Archive> archives, Optional<String> trouble, Optional<StanzaOwner> owner, int omitted, int unsoundFull) {
+        List<Archive> archives, Optional<String> problem, Optional<StanzaOwner> owner, int omitted, int unsoundFull) {
 
     public Stanza {
         archives = List.copyOf(archives);
@@ -45,15 +45,15 @@ public record Stanza(
     }
 
     /** A stanza that could not be read. */
-    static Stanza troubled(String trouble) {
-        return new Stanza(List.of(), Optional.of(trouble), Optional.empty(), 0, 0);
+    static Stanza unreadable(String problem) {
+        return new Stanza(List.of(), Optional.of(problem), Optional.empty(), 0, 0);
     }
 
     Stanza withNewestWal(Optional<String> name) {
         var all = new ArrayList<>(archives);
         var last = all.removeLast();
         all.add(new Archive(last.name(), last.system(), name, last.backups(), last.major(), last.segmentBytes()));
-        return new Stanza(all, trouble, owner, omitted, unsoundFull);
+        return new Stanza(all, problem, owner, omitted, unsoundFull);
     }
 
     /** The backups of all systems. */
@@ -86,7 +86,7 @@ public record Stanza(
                         .map(StoredBackup::backup)
                         .toList(),
                 archive.flatMap(Archive::newestWal),
-                trouble);
+                problem);
     }
 
     /** The last backup of the current system. */

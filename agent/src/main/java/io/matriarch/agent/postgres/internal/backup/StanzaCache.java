@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres.internal.backup;
 
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,14 +14,14 @@ import java.util.Optional;
 final class StanzaCache {
 
     interface Loader {
-        Stanza load(Optional<Restoration> wanted) throws IOException;
+        Stanza load(Optional<RestoreSpec> wanted) throws IOException;
     }
 
-    private final Map<Optional<Restoration>, Stanza> readings = new HashMap<>();
+    private final Map<Optional<RestoreSpec>, Stanza> readings = new HashMap<>();
     private String version = "";
 
     /** @param fileVersion changes with the file */
-    synchronized Stanza get(String fileVersion, Optional<Restoration> wanted, Loader loader) throws IOException {
+    synchronized Stanza get(String fileVersion, Optional<RestoreSpec> wanted, Loader loader) throws IOException {
         if (!version.equals(fileVersion)) {
             readings.clear();
             version = fileVersion;
@@ -39,7 +39,7 @@ final class StanzaCache {
         return stanza;
     }
 
-    private static boolean suffices(Stanza stanza, Restoration asked) {
+    private static boolean suffices(Stanza stanza, RestoreSpec asked) {
         return stanza.omitted() == 0
                 || asked.backup()
                         .map(label -> stanza.backups()

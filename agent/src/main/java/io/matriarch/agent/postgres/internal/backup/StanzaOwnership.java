@@ -57,7 +57,7 @@ public final class StanzaOwnership {
 
     /** Opens or closes the repository for archive_command by a fresh reading. One that has failed changes nothing, and gives false. */
     public boolean owns(ServerSettings settings, BackrestRepository repository, Stanza stanza) throws IOException {
-        if (stanza.trouble().isPresent()) {
+        if (stanza.problem().isPresent()) {
             return false;
         }
         var owner = ownerOf(settings, repository, stanza);
@@ -76,7 +76,7 @@ public final class StanzaOwnership {
         // not mounted looks empty.
         var mayBeOfSource = stanza.current().flatMap(Stanza.Archive::newestWal).isPresent()
                 && settings.cluster()
-                        .inside()
+                        .databaseSettings()
                         .origin()
                         .map(origin ->
                                 origin.cluster().equals(settings.instance().cluster()))
@@ -114,7 +114,7 @@ public final class StanzaOwnership {
 
     private Stanza readOrCreate(BackrestRepository repository) throws IOException {
         var stanza = repository.info();
-        if (stanza.trouble().isEmpty() && stanza.current().isPresent()) {
+        if (stanza.problem().isEmpty() && stanza.current().isPresent()) {
             return stanza;
         }
         change(repository, stanza, "stanza-create");
@@ -124,7 +124,7 @@ public final class StanzaOwnership {
     /** A backup has the lock already. The regular check does not wait for a backup, which may take hours. */
     private void change(BackrestRepository repository, Stanza stanza, String command) throws IOException {
         if (!lock.tryLock()) {
-            throw new IOException(stanza.trouble().orElse(command + " is put off while a backup or an expiry runs"));
+            throw new IOException(stanza.problem().orElse(command + " is put off while a backup or an expiry runs"));
         }
         try {
             repository.ask(command);
@@ -135,8 +135,8 @@ public final class StanzaOwnership {
 
     private static Stanza read(BackrestRepository repository) throws IOException {
         var stanza = repository.info();
-        if (stanza.trouble().isPresent()) {
-            throw new IOException(stanza.trouble().get());
+        if (stanza.problem().isPresent()) {
+            throw new IOException(stanza.problem().get());
         }
         return stanza;
     }

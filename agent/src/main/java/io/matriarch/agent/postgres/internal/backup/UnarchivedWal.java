@@ -22,7 +22,7 @@ public final class UnarchivedWal {
     private UnarchivedWal() {}
 
     /** Queues a file again that is marked as archived; false if pg_wal no longer has it. */
-    static boolean offerAgain(Path data, String name) throws IOException {
+    static boolean archiveAgain(Path data, String name) throws IOException {
         var wal = data.resolve("pg_wal");
         var ready = wal.resolve("archive_status").resolve(name + READY);
         if (!Files.exists(wal.resolve(name))) {
@@ -40,7 +40,7 @@ public final class UnarchivedWal {
      * The files that are still to be archived, oldest first. A standby archives nothing by itself, not even what it
      * wrote as primary.
      */
-    public static List<Path> owed(Path data) throws IOException {
+    public static List<Path> pending(Path data) throws IOException {
         var wal = data.resolve("pg_wal");
         var marks = wal.resolve("archive_status");
         if (!Files.isDirectory(marks)) {
@@ -57,7 +57,7 @@ public final class UnarchivedWal {
     }
 
     /** Marks the file as archived. */
-    public static void isArchived(Path file) throws IOException {
+    public static void markArchived(Path file) throws IOException {
         var marks = file.resolveSibling("archive_status");
         Files.move(
                 marks.resolve(file.getFileName() + READY),

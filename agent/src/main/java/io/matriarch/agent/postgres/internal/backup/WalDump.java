@@ -31,9 +31,9 @@ record WalDump(Programs programs, ProgramRunner commands) {
                 IDLE,
                 output -> ShortLines.of(output, LONGEST_LINE).lines().forEach(record),
                 _ -> {});
-        if (!(ran instanceof ProgramRunner.Ran.Exited)) {
+        if (!(ran instanceof ProgramRunner.Result.Exited)) {
             throw new IOException("pg_waldump could not read the WAL: "
-                    + (ran instanceof ProgramRunner.Ran.NotStarted(var why) ? why : "it timed out"));
+                    + (ran instanceof ProgramRunner.Result.NotStarted(var why) ? why : "it timed out"));
         }
     }
 

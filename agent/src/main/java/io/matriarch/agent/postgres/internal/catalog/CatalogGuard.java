@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes {@link CatalogRepair} on a primary, and names what remains. It shares the session of {@link Convergence}, so the two never
+ * Executes {@link CatalogRepair} on a primary, and names what remains. It shares the session of {@link CatalogSync}, so the two never
  * run at once, and a repair needs no new login. One thread calls {@link #check}.
  */
 public final class CatalogGuard {
@@ -88,7 +88,7 @@ public final class CatalogGuard {
         applied = settings;
     }
 
-    /** Whether {@link Convergence} has run with these settings, and is not running. */
+    /** Whether {@link CatalogSync} has run with these settings, and is not running. */
     public boolean isResumed(ServerSettings settings) {
         return settings.equals(applied);
     }
@@ -169,7 +169,7 @@ public final class CatalogGuard {
 
     /** Checks one database at a time, because each takes a new connection. */
     private void checkNextPooledDatabase(Pass pass) {
-        var askers = List.copyOf(pass.settings().cluster().askers().entrySet());
+        var askers = List.copyOf(pass.settings().cluster().poolerAuthUsers().entrySet());
         problems.keySet()
                 .removeIf(key -> key.startsWith(POOLER)
                         && askers.stream().noneMatch(asker -> key.equals(POOLER + asker.getKey())));
@@ -221,7 +221,7 @@ public final class CatalogGuard {
     }
 
     /** A backend that waited for a user's lock would keep its connection slot after the timeout. */
-    static <T> Sql.Answer<T> ask(Sql session, Sql.Question<T> question) {
+    static <T> Sql.Answer<T> ask(Sql session, Sql.Query<T> question) {
         return session.ask(TIMEOUT, connection -> {
             Sql.values(connection, "SET lock_timeout = 200");
             try {
@@ -235,7 +235,7 @@ public final class CatalogGuard {
     }
 
     /** What remains wrong; empty if the server did not answer. */
-    private Optional<List<String>> run(Sql session, Pass pass, Sql.Question<List<SqlStep>> plan) {
+    private Optional<List<String>> run(Sql session, Pass pass, Sql.Query<List<SqlStep>> plan) {
         return CatalogGuard.<List<String>>ask(session, connection -> {
                     var steps = plan.on(connection);
                     if (steps.isEmpty() || (pass.mayRepair() && !pass.settings().equals(applied))) {
@@ -286,10 +286,10 @@ public final class CatalogGuard {
                         "--local_preload_libraries=",
                         "template0"),
                 input,
-                Convergence.PATIENCE);
+                CatalogSync.STATEMENT_TIMEOUT);
         Files.delete(input);
         lockedOut = false;
-        if (!(ran instanceof ProgramRunner.Ran.Exited exited && exited.succeeded())) {
+        if (!(ran instanceof ProgramRunner.Result.Exited exited && exited.succeeded())) {
             LOG.warn("single-user mode failed: {}", ran);
         }
     }

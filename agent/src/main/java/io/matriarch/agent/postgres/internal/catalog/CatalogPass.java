@@ -4,7 +4,7 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
 import io.matriarch.agent.postgres.internal.server.SuperuserSession;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
@@ -80,8 +80,8 @@ final class CatalogPass {
 
     private List<SqlStep> roles(Connection connection) throws SQLException {
         return order.cause() == CatalogOrder.Cause.RESTORE
-                ? RoleConvergence.planPasswords(RoleConvergence.read(connection), RoleConvergence.passwords(settings))
-                : Convergence.forRoles(connection, settings);
+                ? RolePlanner.planPasswords(RolePlanner.read(connection), RolePlanner.passwords(settings))
+                : CatalogSync.forRoles(connection, settings);
     }
 
     /** Created and filled before the next one, whose template it may be. */
@@ -91,12 +91,12 @@ final class CatalogPass {
         if (!isDue(outside) && !isDue(inside)) {
             return;
         }
-        var answer = maintenance.ask(Convergence.PATIENCE, connection -> {
-            var before = DatabaseConvergence.read(connection);
-            execute(outside, connection, Convergence.forDatabase(connection, spec, before, settings.cluster()));
+        var answer = maintenance.ask(CatalogSync.STATEMENT_TIMEOUT, connection -> {
+            var before = DatabasePlanner.read(connection);
+            execute(outside, connection, CatalogSync.forDatabase(connection, spec, before, settings.cluster()));
             return new Made(
                     !before.containsKey(spec.name()),
-                    Optional.ofNullable(DatabaseConvergence.read(connection).get(spec.name())));
+                    Optional.ofNullable(DatabasePlanner.read(connection).get(spec.name())));
         });
         if (!(answer instanceof Sql.Answer.Value<Made>(var made))) {
             failures.add(Shortfall.of(outside, answer.problem(), false));
@@ -115,17 +115,17 @@ final class CatalogPass {
                     inside,
                     outside,
                     maintenance,
-                    connection -> execute(inside, connection, DatabaseConvergence.planClosing(spec)));
+                    connection -> execute(inside, connection, DatabasePlanner.planClosing(spec)));
         }
     }
 
-    private record Made(boolean isNew, Optional<DatabaseConvergence.Present> present) {}
+    private record Made(boolean isNew, Optional<DatabasePlanner.Present> present) {}
 
     private void fill(String part, Connection connection, DatabaseSpec spec, Made made) throws SQLException {
         if (made.isNew() || afterInitdb) {
-            execute(part, connection, DatabaseConvergence.planDrops(spec, DatabaseConvergence.readInside(connection)));
+            execute(part, connection, DatabasePlanner.planDrops(spec, DatabasePlanner.readInside(connection)));
         }
-        execute(part, connection, Convergence.inside(connection, spec, settings.cluster()));
+        execute(part, connection, CatalogSync.inside(connection, spec, settings.cluster()));
         var optional = new OptionalExtensions(settings.cluster());
         if (made.isNew() && spec.template().isEmpty() && optional.databases().contains(OptionalExtensions.TEMPLATE)) {
             // A database with its own encoding or locale comes from template0.
@@ -133,10 +133,10 @@ final class CatalogPass {
         }
         var baseline = settings.baselines().get(spec.name());
         if (baseline != null
-                && made.present().filter(DatabaseConvergence::lacksBaseline).isPresent()) {
+                && made.present().filter(DatabasePlanner::lacksBaseline).isPresent()) {
             // The connection is closed after the baseline.
             Sql.values(connection, SuperuserSession.USE_DATABASE_SEARCH_PATH);
-            execute(part, "baseline of " + spec.name(), connection, DatabaseConvergence.planBaseline(spec, baseline));
+            execute(part, "baseline of " + spec.name(), connection, DatabasePlanner.planBaseline(spec, baseline));
         }
     }
 
@@ -146,7 +146,7 @@ final class CatalogPass {
         if (extensions.databases().contains(database)
                 && isDue(part)
                 && maintenance
-                        .ask(Convergence.PATIENCE, connection -> OptionalExtensions.isOpen(connection, database))
+                        .ask(CatalogSync.STATEMENT_TIMEOUT, connection -> OptionalExtensions.isOpen(connection, database))
                         .toOptional()
                         .orElse(true)) {
             try (var sql = connections.apply(database)) {
@@ -160,10 +160,10 @@ final class CatalogPass {
     }
 
     private void drop(CatalogObject object) {
-        switch (new Dropping(maintenance, connections).drop(object)) {
-            case Dropping.Result.Gone _ -> dropped.add(object);
-            case Dropping.Result.Renamed _ -> changes.add(object.describe() + ": kept, because it has been renamed");
-            case Dropping.Result.Failed(var why) -> {
+        switch (new ObjectDrop(maintenance, connections).drop(object)) {
+            case ObjectDrop.Result.Gone _ -> dropped.add(object);
+            case ObjectDrop.Result.Renamed _ -> changes.add(object.describe() + ": kept, because it has been renamed");
+            case ObjectDrop.Result.Failed(var why) -> {
                 failures.addAll(why);
                 failedDrops.add(object);
             }
@@ -179,7 +179,7 @@ final class CatalogPass {
         if (!isDue(part)) {
             return;
         }
-        var answer = session.ask(Convergence.PATIENCE, connection -> {
+        var answer = session.ask(CatalogSync.STATEMENT_TIMEOUT, connection -> {
             work.on(connection);
             return true;
         });

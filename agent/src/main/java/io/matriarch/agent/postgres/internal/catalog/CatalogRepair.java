@@ -32,7 +32,7 @@ final class CatalogRepair {
     private static final String RELATIONS = "'pg_replication_slots', 'pg_stat_replication', 'pg_tablespace'";
 
     /** The agent's own sessions count against a database's limit, although they are not refused. */
-    private static final int LEAST_CONNECTIONS = 20;
+    private static final int MIN_CONNECTIONS = 20;
 
     /** ALTER ROLE refuses to rename the session's own user. */
     private static final String SUPERUSER = """
@@ -48,7 +48,7 @@ final class CatalogRepair {
     CatalogRepair(ServerSettings settings) {
         this.settings = settings;
         cluster = settings.cluster();
-        replicator = cluster.inside().replicationRole();
+        replicator = cluster.databaseSettings().replicationRole();
     }
 
     /** Cheap, and changes with the catalog rows that the plans depend on. No row unless the session is a superuser's. */
@@ -73,7 +73,7 @@ final class CatalogRepair {
     }
 
     /** Each is planned after the one before has been executed. */
-    List<Sql.Question<List<SqlStep>>> plans() {
+    List<Sql.Query<List<SqlStep>>> plans() {
         return List.of(
                 connection -> steps(connection, "role postgres", SUPERUSER), this::database, this::roles, this::grants);
     }
@@ -88,20 +88,20 @@ final class CatalogRepair {
                 WITH d AS (SELECT * FROM pg_database WHERE datname = 'postgres')
                 SELECT 'CREATE DATABASE postgres TEMPLATE template0' WHERE NOT EXISTS (SELECT FROM d)
                 UNION ALL SELECT 'ALTER DATABASE postgres ALLOW_CONNECTIONS true' FROM d WHERE NOT datallowconn
-                UNION ALL SELECT 'ALTER DATABASE postgres CONNECTION LIMIT -1' FROM d WHERE datconnlimit BETWEEN 0 AND %d AND datconnlimit <> %d""".formatted(LEAST_CONNECTIONS - 1, declaredLimit));
+                UNION ALL SELECT 'ALTER DATABASE postgres CONNECTION LIMIT -1' FROM d WHERE datconnlimit BETWEEN 0 AND %d AND datconnlimit <> %d""".formatted(MIN_CONNECTIONS - 1, declaredLimit));
     }
 
     private List<SqlStep> roles(Connection connection) throws SQLException {
-        var present = RoleConvergence.read(connection);
+        var present = RolePlanner.read(connection);
         var major = connection.getMetaData().getDatabaseMajorVersion();
-        var steps = new ArrayList<>(RoleConvergence.planReplicator(
+        var steps = new ArrayList<>(RolePlanner.planReplicator(
                 replicator,
                 present,
-                RoleConvergence.withheld(connection, replicator),
+                RolePlanner.missingRewindFunctions(connection, replicator),
                 settings.replicationPassword(),
                 major));
         steps.addAll(
-                RoleConvergence.plan(sidecarRoles(), List.of(), present, RoleConvergence.passwords(settings), major));
+                RolePlanner.plan(sidecarRoles(), List.of(), present, RolePlanner.passwords(settings), major));
         return steps;
     }
 
@@ -109,7 +109,7 @@ final class CatalogRepair {
     private List<RoleSpec> sidecarRoles() {
         return cluster.allRoles().stream()
                 .filter(role ->
-                        cluster.around().metrics().isPresent() && role.name().equals(MetricsSpec.ROLE.name()))
+                        cluster.sidecars().metrics().isPresent() && role.name().equals(MetricsSpec.ROLE.name()))
                 .toList();
     }
 
@@ -125,7 +125,7 @@ final class CatalogRepair {
                     WHERE NOT has_table_privilege(r.oid, name, 'SELECT')
                 UNION ALL SELECT format('GRANT USAGE ON SCHEMA pg_catalog TO %%I', rolname) FROM r
                     WHERE NOT has_schema_privilege(r.oid, 'pg_catalog', 'USAGE')""".formatted(literal(replicator), FUNCTIONS, RELATIONS)));
-        if (cluster.around().metrics().isPresent()) {
+        if (cluster.sidecars().metrics().isPresent()) {
             steps.addAll(login(connection, MetricsSpec.ROLE.name(), Sql.MAINTENANCE));
         }
         return steps;
@@ -133,7 +133,7 @@ final class CatalogRepair {
 
     /** Inside a database in which the pooler looks up passwords. */
     List<SqlStep> passwordLookup(Connection connection, DatabaseName database) throws SQLException {
-        return PasswordLookupFunction.isThere(connection, database, cluster)
+        return PasswordLookupFunction.isUpToDate(connection, database, cluster)
                 ? List.of()
                 : PasswordLookupFunction.plan(database, cluster);
     }
@@ -150,7 +150,7 @@ final class CatalogRepair {
 
     private List<SqlStep> login(Connection connection, RoleName role, DatabaseName database) throws SQLException {
         var neverExpires =
-                cluster.role(role).flatMap(spec -> spec.more().validUntil()).isEmpty();
+                cluster.role(role).flatMap(spec -> spec.detailsOrNone().validUntil()).isEmpty();
         return steps(connection, "role " + role, """
                 WITH r AS (SELECT * FROM pg_roles WHERE rolname = %s)
                 SELECT format('ALTER ROLE %%I VALID UNTIL %%L', rolname, 'infinity') FROM r WHERE %s AND rolvaliduntil < 'infinity'

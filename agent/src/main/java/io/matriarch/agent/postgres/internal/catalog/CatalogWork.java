@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.catalog;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.internal.catalog.CatalogOrder;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CatalogWork {
 
-    private static final int MOST_CHANGES = 200;
-    private static final int MOST_REPAIRS = 8;
-    private static final int MOST_STATEMENTS_OF_REPAIR = 20;
+    private static final int MAX_CHANGES = 200;
+    private static final int MAX_REPAIRS = 8;
+    private static final int MAX_STATEMENTS_OF_REPAIR = 20;
 
     /** A job that keeps undoing a repair does not fill the journal. */
     private static final Duration SAME_REPAIR = Duration.ofMinutes(1);
@@ -40,7 +40,7 @@ public final class CatalogWork {
     private boolean afterInitdb;
 
     /** The settings with which Matriarch's own roles were last applied. */
-    private @Nullable ServerSettings converged;
+    private @Nullable ServerSettings ownRolesApplied;
 
     private boolean built;
 
@@ -64,7 +64,7 @@ public final class CatalogWork {
      */
     public synchronized void built(ServerSettings settings) {
         built = true;
-        afterInitdb = settings.cluster().inside().origin().isEmpty();
+        afterInitdb = settings.cluster().databaseSettings().origin().isEmpty();
     }
 
     /** Called when the server is not the primary that got the order, or has other data. */
@@ -77,11 +77,11 @@ public final class CatalogWork {
     }
 
     /** Makes an attempt at what is left of the order, and returns what has failed. */
-    List<Shortfall> carryOut(Sql maintenance, Function<DatabaseName, Sql> connections, ServerSettings settings) {
+    List<Shortfall> execute(Sql maintenance, Function<DatabaseName, Sql> connections, ServerSettings settings) {
         ToAgent.ChangeCatalog message;
         CatalogPass pass;
         synchronized (this) {
-            var declared = settings.cluster().contentsMark();
+            var declared = settings.cluster().databaseObjectsDigest();
             if (held.filter(order -> order.declared().equals(declared)).isEmpty()) {
                 progress = Optional.empty();
                 held = Optional.of(CatalogOrder.opened(Instant.EPOCH, CatalogOrder.Cause.CREATION, List.of()))
@@ -112,20 +112,20 @@ public final class CatalogWork {
         var dropped = Stream.concat(
                         progress.stream().flatMap(last -> last.dropped().stream()), attempt.dropped().stream())
                 .toList();
-        progress = Optional.of(new CatalogReport.Progress(attempt.rest(), abridged(changes, MOST_CHANGES), dropped));
+        progress = Optional.of(new CatalogReport.Progress(attempt.rest(), abridged(changes, MAX_CHANGES), dropped));
     }
 
     /** Notes what was done to Matriarch's own roles. It is a repair unless a new server or new settings have called for it. */
-    synchronized void converged(ServerSettings settings, List<SqlStep> ownSteps) {
-        if (!built && (converged == null || converged.equals(settings))) {
+    synchronized void ownRolesApplied(ServerSettings settings, List<SqlStep> ownSteps) {
+        if (!built && (ownRolesApplied == null || ownRolesApplied.equals(settings))) {
             repaired(ownSteps);
         }
         built = false;
-        converged = settings;
+        ownRolesApplied = settings;
     }
 
     synchronized void repaired(List<SqlStep> steps) {
-        var statements = abridged(steps.stream().map(SqlStep::withoutValues).toList(), MOST_STATEMENTS_OF_REPAIR);
+        var statements = abridged(steps.stream().map(SqlStep::withoutValues).toList(), MAX_STATEMENTS_OF_REPAIR);
         var now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         if (statements.isEmpty()
                 || repairs.stream()
@@ -136,7 +136,7 @@ public final class CatalogWork {
         var isLatest = repairs.isEmpty() || repairs.getLast().at().isBefore(now);
         repairs.add(
                 new CatalogReport.Repair(isLatest ? now : repairs.getLast().at().plusMillis(1), statements));
-        if (repairs.size() > MOST_REPAIRS) {
+        if (repairs.size() > MAX_REPAIRS) {
             repairs.removeFirst();
         }
     }

@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.catalog;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.agent.DriftReport;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
@@ -35,7 +35,7 @@ public final class Drift {
     }
 
     /** The differences for a plan, and those of {@code drops} that exist. */
-    public DriftReport by(Deadline deadline, List<CatalogObject> drops) {
+    public DriftReport report(Deadline deadline, List<CatalogObject> drops) {
         var found = drops.isEmpty() ? Optional.<List<CatalogObject>>empty() : find(drops, deadline);
         var problem = compare(deadline, true);
         compareOptionalExtensions(deadline);
@@ -62,7 +62,7 @@ public final class Drift {
 
     /** Returns why not everything could be compared. */
     private Optional<String> compare(Deadline deadline, boolean withMembers) {
-        var outside = look(Sql.MAINTENANCE, deadline, connection -> outside(connection, withMembers));
+        var outside = query(Sql.MAINTENANCE, deadline, connection -> outside(connection, withMembers));
         return outside instanceof Sql.Answer.Value<List<DatabaseSpec>>(var databases)
                 ? databases.stream()
                         .flatMap(spec -> inside(spec, deadline).stream())
@@ -72,7 +72,7 @@ public final class Drift {
 
     /** Empty unless a primary has answered for all of them. Nothing is found in a database that is missing or closed. */
     private Optional<List<CatalogObject>> find(List<CatalogObject> wanted, Deadline deadline) {
-        var databases = look(
+        var databases = query(
                         Sql.MAINTENANCE,
                         deadline,
                         connection -> Sql.acceptsWrites(connection)
@@ -92,10 +92,10 @@ public final class Drift {
                 .collect(Collectors.groupingBy(
                         object -> object.database().orElse(Sql.MAINTENANCE), LinkedHashMap::new, Collectors.toList()));
         for (var group : byDatabase.entrySet()) {
-            var answer = look(group.getKey(), deadline, connection -> {
+            var answer = query(group.getKey(), deadline, connection -> {
                 var some = new ArrayList<CatalogObject>();
                 for (var object : group.getValue()) {
-                    Dropping.find(connection, object).ifPresent(some::add);
+                    ObjectDrop.find(connection, object).ifPresent(some::add);
                 }
                 return some;
             });
@@ -113,32 +113,32 @@ public final class Drift {
             return List.of();
         }
         if (withMembers) {
-            steps.addAll(Convergence.forMembers(connection, settings));
+            steps.addAll(CatalogSync.forMembers(connection, settings));
         }
-        steps.addAll(Convergence.forRoles(connection, settings));
-        var present = DatabaseConvergence.read(connection);
+        steps.addAll(CatalogSync.forRoles(connection, settings));
+        var present = DatabasePlanner.read(connection);
         var there = new ArrayList<DatabaseSpec>();
         for (var spec : settings.cluster().databases()) {
-            steps.addAll(Convergence.forDatabase(connection, spec, present, settings.cluster()));
+            steps.addAll(CatalogSync.forDatabase(connection, spec, present, settings.cluster()));
             Optional.ofNullable(present.get(spec.name()))
-                    .filter(DatabaseConvergence.Present::open)
+                    .filter(DatabasePlanner.Present::open)
                     .ifPresent(_ -> there.add(spec));
         }
         return List.copyOf(there);
     }
 
     private Optional<String> inside(DatabaseSpec spec, Deadline deadline) {
-        var answer = look(
+        var answer = query(
                 spec.name(),
                 deadline,
-                connection -> steps.addAll(Convergence.inside(connection, spec, settings.cluster())));
-        steps.addAll(DatabaseConvergence.planClosing(spec));
+                connection -> steps.addAll(CatalogSync.inside(connection, spec, settings.cluster())));
+        steps.addAll(DatabasePlanner.planClosing(spec));
         return Optional.of(answer.problem())
                 .filter(problem -> !problem.isEmpty())
                 .map(problem -> "database " + spec.name() + ": " + problem);
     }
 
-    private <T> Sql.Answer<T> look(DatabaseName database, Deadline deadline, Sql.Question<T> question) {
+    private <T> Sql.Answer<T> query(DatabaseName database, Deadline deadline, Sql.Query<T> question) {
         if (deadline.hasPassed()) {
             return new Sql.Answer.TimedOut<>();
         }
@@ -164,7 +164,7 @@ public final class Drift {
     private void compareOptionalExtensions(Deadline deadline) {
         var extensions = new OptionalExtensions(settings.cluster());
         for (var database : extensions.databases()) {
-            look(
+            query(
                     database,
                     deadline,
                     connection -> Sql.acceptsWrites(connection) && steps.addAll(extensions.plan(connection, database)));

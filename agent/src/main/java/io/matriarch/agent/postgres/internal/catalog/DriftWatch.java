@@ -19,7 +19,7 @@ public final class DriftWatch {
     private static final Duration COMPARE_EVERY = Duration.ofMinutes(1);
     private static final Duration AFTER_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int MOST_NAMED = 6;
+    private static final int MAX_NAMED = 6;
 
     private static final String FINGERPRINT = """
             SELECT concat(count(*), ' ', sum(xmin::text::bigint)) FROM (
@@ -88,7 +88,7 @@ public final class DriftWatch {
         }
         synchronized (this) {
             if (begun == version) {
-                differences = CatalogWork.abridged(objects, MOST_NAMED);
+                differences = CatalogWork.abridged(objects, MAX_NAMED);
             }
         }
     }

@@ -37,12 +37,12 @@ record OptionalExtensions(ClusterSettings cluster) {
 
     List<SqlStep> plan(Connection connection, DatabaseName database) throws SQLException {
         var spec = cluster.database(database);
-        var absent = spec.flatMap(declared -> declared.more().absent()).orElse(DatabaseDetails.Absent.NONE);
+        var absent = spec.flatMap(declared -> declared.detailsOrNone().absent()).orElse(DatabaseDetails.Absent.NONE);
         var creatable = new TreeSet<>(Sql.values(connection, CREATABLE));
         absent.extensions().forEach(creatable::remove);
         spec.ifPresent(declared -> declared.extensions().forEach(creatable::remove));
         var schemas = new TreeSet<>(
-                DatabaseConvergence.readInside(connection).schemas().keySet());
+                DatabasePlanner.readInside(connection).schemas().keySet());
         var hidden = new TreeSet<>(Sql.values(connection, HIDDEN_FROM_MONITORS));
         var steps = new ArrayList<SqlStep>();
         for (var entry : wanted()) {

@@ -23,9 +23,9 @@ public final class PasswordLookupFunction {
     private PasswordLookupFunction() {}
 
     /** Whether the function is as it should be, or the database needs none. */
-    static boolean isThere(Connection connection, DatabaseName database, ClusterSettings cluster) throws SQLException {
-        var asker = cluster.askers().get(database);
-        if (asker == null) {
+    static boolean isUpToDate(Connection connection, DatabaseName database, ClusterSettings cluster) throws SQLException {
+        var authUser = cluster.poolerAuthUsers().get(database);
+        if (authUser == null) {
             return true;
         }
         try (var statement = connection.prepareStatement("""
@@ -37,8 +37,8 @@ public final class PasswordLookupFunction {
                 JOIN pg_catalog.pg_roles a ON a.rolname = ? JOIN pg_catalog.pg_roles s ON s.rolname = current_user
                 WHERE p.oid = pg_catalog.to_regprocedure(?)
                 """)) {
-            statement.setString(1, answer(asker, outsiders(cluster)));
-            statement.setString(2, asker.value());
+            statement.setString(1, functionBody(authUser, unpooledRoles(cluster)));
+            statement.setString(2, authUser.value());
             statement.setString(3, FUNCTION + "(pg_catalog.text)");
             try (var row = statement.executeQuery()) {
                 return row.next() && row.getBoolean(1);
@@ -48,14 +48,14 @@ public final class PasswordLookupFunction {
 
     /** The statements that create the function; none for a database in which PgBouncer looks up no passwords. */
     static List<SqlStep> plan(DatabaseName database, ClusterSettings cluster) {
-        return Optional.ofNullable(cluster.askers().get(database))
-                .map(asker -> plan(database, asker, outsiders(cluster)))
+        return Optional.ofNullable(cluster.poolerAuthUsers().get(database))
+                .map(authUser -> plan(database, authUser, unpooledRoles(cluster)))
                 .orElse(List.of());
     }
 
-    private static List<SqlStep> plan(DatabaseName database, RoleName asker, List<RoleName> outsiders) {
+    private static List<SqlStep> plan(DatabaseName database, RoleName authUser, List<RoleName> unpooledRoles) {
         var object = "PgBouncer auth_query function in " + database;
-        var role = Quoting.identifier(asker.value());
+        var role = Quoting.identifier(authUser.value());
         return List.of(
                 new SqlStep(object, "CREATE SCHEMA IF NOT EXISTS " + SCHEMA),
                 new SqlStep(object, "ALTER SCHEMA " + SCHEMA + " OWNER TO CURRENT_USER"),
@@ -64,7 +64,7 @@ public final class PasswordLookupFunction {
                         "CREATE OR REPLACE FUNCTION " + FUNCTION + "(pg_catalog.text)"
                                 + " RETURNS TABLE (name pg_catalog.text, secret pg_catalog.text)"
                                 + " LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS "
-                                + Quoting.literal(answer(asker, outsiders))
+                                + Quoting.literal(functionBody(authUser, unpooledRoles))
                                 // In one transaction, or a user's function that cannot be replaced would run as the
                                 // superuser.
                                 + "; ALTER FUNCTION " + FUNCTION + "(pg_catalog.text) OWNER TO CURRENT_USER"),
@@ -73,8 +73,8 @@ public final class PasswordLookupFunction {
                 new SqlStep(object, "GRANT EXECUTE ON FUNCTION " + FUNCTION + "(pg_catalog.text) TO " + role));
     }
 
-    private static List<RoleName> outsiders(ClusterSettings cluster) {
-        var users = cluster.around().pooler().stream()
+    private static List<RoleName> unpooledRoles(ClusterSettings cluster) {
+        var users = cluster.sidecars().pooler().stream()
                 .flatMap(pooler -> pooler.users().stream())
                 .map(PooledUser::name)
                 .toList();
@@ -84,13 +84,13 @@ public final class PasswordLookupFunction {
                 .toList();
     }
 
-    private static String answer(RoleName asker, List<RoleName> outsiders) {
+    private static String functionBody(RoleName authUser, List<RoleName> unpooledRoles) {
         return """
                 SELECT rolname::pg_catalog.text, rolpassword::pg_catalog.text FROM pg_catalog.pg_authid
                 WHERE session_user = %s AND rolname = $1 AND rolcanlogin AND NOT rolsuper AND NOT rolreplication
                   AND (rolvaliduntil IS NULL OR rolvaliduntil > pg_catalog.now())
                   AND rolname <> ALL (ARRAY[%s]::pg_catalog.name[])""".formatted(
-                Quoting.literal(asker.value()),
-                outsiders.stream().map(name -> Quoting.literal(name.value())).collect(Collectors.joining(", ")));
+                Quoting.literal(authUser.value()),
+                unpooledRoles.stream().map(name -> Quoting.literal(name.value())).collect(Collectors.joining(", ")));
     }
 }

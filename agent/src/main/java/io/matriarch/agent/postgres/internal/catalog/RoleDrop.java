@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.catalog;
 
 import io.matriarch.agent.postgres.internal.server.Quoting;
 import io.matriarch.agent.postgres.internal.server.Sql;
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.internal.catalog.CatalogObject;
 import java.sql.Connection;
@@ -19,7 +19,7 @@ import java.util.function.Function;
 final class RoleDrop {
 
     /** The new owner from an earlier attempt is used again, unless a role of that name has rights or members. */
-    private static final String CREATE_HEIR = """
+    private static final String CREATE_NEW_OWNER = """
             DECLARE heir pg_roles;
             BEGIN
                 SELECT * INTO heir FROM pg_roles WHERE rolname = %1$s;
@@ -85,11 +85,11 @@ final class RoleDrop {
     }
 
     List<Shortfall> run() {
-        var answer = maintenance.ask(Convergence.PATIENCE, connection -> databasesOf(connection, role.name()));
+        var answer = maintenance.ask(CatalogSync.STATEMENT_TIMEOUT, connection -> databasesOf(connection, role.name()));
         if (!(answer instanceof Sql.Answer.Value<List<DatabaseName>>(var databases))) {
             return List.of(Shortfall.of(object, answer.problem(), false));
         }
-        var failures = new ArrayList<>(execute(maintenance, CREATE_HEIR));
+        var failures = new ArrayList<>(execute(maintenance, CREATE_NEW_OWNER));
         for (var database : failures.isEmpty() ? databases : List.<DatabaseName>of()) {
             try (var sql = connections.apply(database)) {
                 failures.addAll(execute(sql, DISOWN));
@@ -100,14 +100,14 @@ final class RoleDrop {
 
     private List<Shortfall> execute(Sql session, String block) {
         var stem = role.name().replaceAll("\\W", "");
-        var heir = "dropped_%s_%s"
+        var newOwner = "dropped_%s_%s"
                 .formatted(
                         stem.substring(0, Math.min(stem.length(), LONGEST_STEM)),
                         role.oid().orElseThrow());
-        return Dropping.execute(
+        return ObjectDrop.execute(
                 session,
                 object,
-                "DO " + Quoting.literal(block.formatted(Quoting.literal(heir), Quoting.literal(role.name()))));
+                "DO " + Quoting.literal(block.formatted(Quoting.literal(newOwner), Quoting.literal(role.name()))));
     }
 
     /**

@@ -24,7 +24,7 @@ final class SessionSettings {
             "session_preload_libraries",
             "shared_preload_libraries");
 
-    private static final String TAKEN_BACK = "DEFAULT";
+    private static final String RESET_VALUE = "DEFAULT";
 
     private SessionSettings() {}
 
@@ -51,7 +51,7 @@ final class SessionSettings {
         declared.forEach((name, value) -> {
             var now = present.get(name);
             var setting = Quoting.identifier(name);
-            if (value.equalsIgnoreCase(TAKEN_BACK)) {
+            if (value.equalsIgnoreCase(RESET_VALUE)) {
                 if (now != null) {
                     steps.add(new SqlStep(object, alter + " RESET " + setting));
                 }

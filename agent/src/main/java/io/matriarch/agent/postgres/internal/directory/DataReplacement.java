@@ -154,19 +154,19 @@ public final class DataReplacement {
      * @param locations on the source, by OID
      * @return by location, where it has to put their files
      */
-    public SortedMap<Path, Path> holdings(Path fresh, Map<String, Path> locations, int major) throws IOException {
+    public SortedMap<Path, Path> holdingDirectories(Path fresh, Map<String, Path> locations, int major) throws IOException {
         new DataLayout(data, files).prepare(fresh);
         if (Files.exists(data.resolveSibling(data.getFileName() + Tablespaces.REWINDING))) {
             synchronized (Tablespaces.REWIND_LOCK) {
                 tablespaces.attach(data);
             }
         }
-        var holdings = new TreeMap<Path, Path>();
+        var holdingDirectories = new TreeMap<Path, Path>();
         for (var own : onThisHost(data, locations).entrySet()) {
             tablespaces.requireUsable(own.getValue(), major, all());
-            holdings.put(locations.get(own.getKey()), tablespaces.holding(own.getValue(), fresh));
+            holdingDirectories.put(locations.get(own.getKey()), tablespaces.leaseState(own.getValue(), fresh));
         }
-        return holdings;
+        return holdingDirectories;
     }
 
     /** Where the tablespaces that have those locations on their source lie here, by OID. */

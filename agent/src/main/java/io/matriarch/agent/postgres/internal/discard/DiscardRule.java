@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres.internal.discard;
 
-import io.matriarch.agent.postgres.Fitness.Stretch;
-import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.TimelineCompatibility.TimelineRange;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.postgres.internal.WalStorage;
@@ -10,7 +10,7 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
 import io.matriarch.protocol.internal.WalPosition;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.protocol.internal.discard.LastLeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.Optional;
  *
  * @param theirs the timeline history of the primary, or of the upstream of a standby cluster
  */
-public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds grounds, Facts facts) {
+public record DiscardRule(TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, Grounds grounds, Facts facts) {
 
     /**
      * What the agent knows of the decisions.
@@ -48,7 +48,7 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
          * The discarded WAL that the other server has published; empty while that is not known for its present
          * timeline.
          */
-        Optional<GivenUp> published();
+        Optional<DiscardableWal> published();
     }
 
     /** @param fit the result of comparing the two, their WAL included */
@@ -67,18 +67,18 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
     }
 
     private WalStorage.Discard after(Lsn fork, boolean isOfAnotherPromotion) {
-        var lost = Fitness.stretches(ours.history(), ours.end()).stream()
+        var lost = TimelineCompatibility.ranges(ours.history(), ours.end()).stream()
                 .filter(stretch -> !fork.isAtLeast(stretch.end()))
                 .toList();
         var timeline =
                 lost.isEmpty() ? ours.history().current() : lost.getFirst().timeline();
         var wal = facts.counted(new DiscardedWal(timeline, fork, ours.end(), Optional.empty(), Optional.empty(), true));
-        var shared = new ArrayList<>(Fitness.stretches(theirs.history(), theirs.end()));
+        var shared = new ArrayList<>(TimelineCompatibility.ranges(theirs.history(), theirs.end()));
         if (isOfAnotherPromotion) {
             shared.removeLast();
         }
         var decided = grounds.history().flatMap(RecordedHistory::givenUp);
-        var own = decided.filter(this::knowsLastStart).orElseGet(() -> GivenUp.nothing(ours.system()));
+        var own = decided.filter(this::knowsLastStart).orElseGet(() -> DiscardableWal.nothing(ours.system()));
         if (wal.commits().equals(Optional.of(0L)) || covers(own, fork, lost, shared)) {
             return known(wal.permitted());
         }
@@ -106,7 +106,7 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
         return theirs.receives() ? new WalStorage.Discard.Unknown("the leader has not been promoted") : known(wal);
     }
 
-    private boolean knowsLastStart(GivenUp givenUp) {
+    private boolean knowsLastStart(DiscardableWal givenUp) {
         return grounds.last()
                 .flatMap(LastLeader::unconfirmedFrom)
                 .map(start -> givenUp.from(ours.history().current())
@@ -132,7 +132,7 @@ public record DiscardRule(Fitness.Past ours, Fitness.Past theirs, Grounds ground
      * history: another fork with the same number has other WAL there. A whole timeline includes its ancestors that the
      * journal does not know.
      */
-    private boolean covers(GivenUp givenUp, Lsn fork, List<Stretch> lost, List<Stretch> shared) {
+    private boolean covers(DiscardableWal givenUp, Lsn fork, List<TimelineRange> lost, List<TimelineRange> shared) {
         var inherited = Optional.<Lsn>empty();
         for (var stretch : lost.reversed()) {
             var isShared = shared.stream()

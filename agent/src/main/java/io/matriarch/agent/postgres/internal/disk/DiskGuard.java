@@ -16,7 +16,7 @@ import io.matriarch.disk.internal.DiskPolicy.Role;
 import io.matriarch.disk.internal.DiskState;
 import io.matriarch.disk.internal.WalRetention;
 import io.matriarch.json.ProtocolJson;
-import io.matriarch.protocol.agent.Supplies;
+import io.matriarch.protocol.agent.ResourceHeadroom;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.runtime.Deadline;
@@ -50,14 +50,14 @@ public final class DiskGuard implements AutoCloseable {
     /** The next round comes before writers at this rate could reach the limit. */
     private static final long BYTES_PER_MILLI = 1L << 20;
 
-    private static final long LEAST_PAUSE_MILLIS = 100;
-    private static final long MOST_PAUSE_MILLIS = 1_000;
+    private static final long MIN_PAUSE_MILLIS = 100;
+    private static final long MAX_PAUSE_MILLIS = 1_000;
     /** Between rounds while no disk is at risk and their free space stays the same. */
     private static final Duration IDLE = Duration.ofSeconds(10);
 
-    private static final Duration QUERY = Duration.ofMillis(500);
+    private static final Duration QUERY_TIMEOUT = Duration.ofMillis(500);
     private static final Duration LONGEST_LISTING = Duration.ofMinutes(1);
-    private static final Duration CHECKPOINT = Duration.ofMinutes(10);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration BETWEEN_CHECKPOINTS = Duration.ofSeconds(1);
     private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
     private static final Duration RECONNECT = Duration.ofSeconds(10);
@@ -131,7 +131,7 @@ public final class DiskGuard implements AutoCloseable {
         thread.start();
     }
 
-    public Supplies complete(Supplies supplies) {
+    public ResourceHeadroom complete(ResourceHeadroom supplies) {
         return report.map(supplies::with).orElse(supplies);
     }
 
@@ -147,7 +147,7 @@ public final class DiskGuard implements AutoCloseable {
 
     private void run() {
         // Until the agent has looked for it, a server that runs would count as stopped.
-        waiting.until(waiting.deadline(STOP), Duration.ofMillis(LEAST_PAUSE_MILLIS), () -> role() != Role.STOPPED);
+        waiting.until(waiting.deadline(STOP), Duration.ofMillis(MIN_PAUSE_MILLIS), () -> role() != Role.STOPPED);
         var due = waiting.deadline(Duration.ZERO);
         while (!thread.isInterrupted()) {
             if (due.hasPassed() || idleVolumes.isEmpty() || idleVolumes.stream().anyMatch(DiskVolume::hasChanged)) {
@@ -164,7 +164,7 @@ public final class DiskGuard implements AutoCloseable {
                     .orElse(Long.MAX_VALUE);
             Delay.sleep(
                     waiting,
-                    Duration.ofMillis(Math.clamp(spareBytes / BYTES_PER_MILLI, LEAST_PAUSE_MILLIS, MOST_PAUSE_MILLIS)));
+                    Duration.ofMillis(Math.clamp(spareBytes / BYTES_PER_MILLI, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS)));
         }
         barrier.lift();
         sql.close();
@@ -192,7 +192,7 @@ public final class DiskGuard implements AutoCloseable {
         }
         report = Optional.of(DiskPolicy.report(state, input));
         if (state.episodes().isEmpty() || input.role() == Role.STOPPED) {
-            sql.hangUp();
+            sql.disconnect();
         }
     }
 
@@ -208,7 +208,7 @@ public final class DiskGuard implements AutoCloseable {
         var asks = role != Role.STOPPED && measured.stream().anyMatch(DiskPolicy.Volume::dependsOnWal);
         if (!asks && listing.map(CompletableFuture::isDone).orElse(true)) {
             listing = Optional.empty();
-            lister.hangUp();
+            lister.disconnect();
         }
         return new DiskPolicy.Input(
                 measured, role, mayRefuse(), asks ? retention().map(this::withReconnecting) : Optional.empty());
@@ -221,7 +221,7 @@ public final class DiskGuard implements AutoCloseable {
                     () -> lister.ask(LONGEST_LISTING, DiskQueries::wal).toOptional(), Thread::startVirtualThread));
         }
         try {
-            var answer = listing.get().get(QUERY.toMillis(), TimeUnit.MILLISECONDS);
+            var answer = listing.get().get(QUERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             listing = Optional.empty();
             return answer;
         } catch (ExecutionException bug) {
@@ -303,7 +303,7 @@ public final class DiskGuard implements AutoCloseable {
         if (!state.equals(saved)) {
             var text = ProtocolJson.write(state);
             if (saved.releasing().containsAll(state.releasing())) {
-                files.configure(stateFile(), text);
+                files.updateWithoutSync(stateFile(), text);
             } else {
                 files.write(stateFile(), text);
             }
@@ -322,7 +322,7 @@ public final class DiskGuard implements AutoCloseable {
                 Files.deleteIfExists(named.apply(volume).reserveFile());
             case Action.DeleteRotatedLogs(var volume) -> named.apply(volume).deleteRotatedLogs();
             case Action.CancelTemporaryFiles(var volume, var aboveBytes) ->
-                sql.values(QUERY, DiskQueries.cancelTemporaryFiles(named.apply(volume), aboveBytes))
+                sql.values(QUERY_TIMEOUT, DiskQueries.cancelTemporaryFiles(named.apply(volume), aboveBytes))
                         .forEach(pid ->
                                 LOG.warn("canceled the query of backend {}: its temporary files fill the disk", pid));
             case Action.Checkpoint() -> {
@@ -335,7 +335,7 @@ public final class DiskGuard implements AutoCloseable {
 
     private void checkpoint() {
         try (var session = superuser()) {
-            session.values(CHECKPOINT, "CHECKPOINT");
+            session.values(CHECKPOINT_TIMEOUT, "CHECKPOINT");
         } catch (IOException failed) {
             LOG.warn("the checkpoint that should remove WAL failed: {}", failed.getMessage());
         }

@@ -39,7 +39,7 @@ public final class DiskOverrides {
     static boolean write(Home home, ServerFiles files, Map<String, String> parameters) throws IOException {
         var text = InheritedConfiguration.lines(new TreeMap<>(parameters));
         var changes = !ServerFiles.text(file(home)).equals(text);
-        files.configure(file(home), text);
+        files.updateWithoutSync(file(home), text);
         return changes;
     }
 }

@@ -7,7 +7,7 @@ import io.matriarch.agent.postgres.internal.server.Inodes;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.disk.internal.DiskCause;
 import io.matriarch.disk.internal.DiskPolicy;
-import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.agent.ResourceHeadroom.Disk;
 import io.matriarch.protocol.internal.disk.DiskLimits;
 import io.matriarch.protocol.internal.disk.DiskReport;
 import java.io.IOException;
@@ -152,7 +152,7 @@ record DiskVolume(Home home, Object device, Disk disk, boolean lacksInodes, Map<
         var roots = new HashMap<Path, DiskCause>();
         var logs = Stream.concat(
                 Stream.of(home.logs()),
-                ServerLog.collected(home.data()).stream().map(Path::getParent));
+                ServerLog.collectorFiles(home.data()).stream().map(Path::getParent));
         for (var directory : logs.filter(this::holds).toList()) {
             roots.put(directory.toRealPath(), DiskCause.LOGS);
         }

@@ -13,13 +13,13 @@ import java.util.function.Supplier;
 
 /** PostgreSQL's logging collector, which may write to any directory. */
 public record LogCollector(Home home, Supplier<ServerSettings> settings, Supplier<Sql> sessions) {
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
     /** The files that it writes now, if Matriarch has named them and has turned off PostgreSQL's rotation by size. */
     public List<Path> files() throws IOException {
         var areOurs = !settings.get().cluster().parameters().containsKey("log_filename")
                 && InheritedConfiguration.of(home).isEmpty();
-        return ServerLog.collected(home.data()).stream()
+        return ServerLog.collectorFiles(home.data()).stream()
                 .filter(file -> areOurs && file.toString().matches(".*/postgresql-[A-Z][a-z]{2}\\.(log|csv|json)"))
                 .toList();
     }
@@ -27,7 +27,7 @@ public record LogCollector(Home home, Supplier<ServerSettings> settings, Supplie
     /** A file that was begun at midnight is not open for appending until then, so emptying it would leave a hole. */
     public void reopen() throws IOException {
         try (var sql = sessions.get()) {
-            sql.values(ANSWER, "SELECT pg_rotate_logfile()");
+            sql.values(QUERY_TIMEOUT, "SELECT pg_rotate_logfile()");
         }
     }
 }

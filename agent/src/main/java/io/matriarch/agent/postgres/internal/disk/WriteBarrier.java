@@ -30,7 +30,7 @@ final class WriteBarrier {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** Each locked database takes a connection. */
-    private static final int MOST_DATABASES = 4;
+    private static final int MAX_DATABASES = 4;
 
     /** The agent's own sessions, and those of an operator who frees space. */
     private static final String EXEMPT =
@@ -99,7 +99,7 @@ final class WriteBarrier {
         }
         for (var session : others) {
             if (session.tables().isPresent()
-                    && (holders.size() < MOST_DATABASES || holders.containsKey(session.database()))) {
+                    && (holders.size() < MAX_DATABASES || holders.containsKey(session.database()))) {
                 lock(session.database(), session.tables().get());
             }
         }

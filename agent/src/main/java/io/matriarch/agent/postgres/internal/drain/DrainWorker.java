@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 public final class DrainWorker {
 
     private static final Logger LOG = LoggerFactory.getLogger(DrainWorker.class);
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration WHILE_HELD = Duration.ofMillis(10);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
      * The poolers that lead to the local server.
@@ -117,7 +117,7 @@ public final class DrainWorker {
             } else if (run.order.unblockReplay().isPresent()) {
                 while (isWanted(run)) {
                     new ReplayBlockers(sql, waiting).clear("a planned stop of the primary waits for WAL replay");
-                    waiting.pause().pause(BETWEEN_LOOKS);
+                    waiting.pause().pause(POLL_INTERVAL);
                 }
             } else {
                 drain(run, sql);
@@ -130,11 +130,11 @@ public final class DrainWorker {
     }
 
     private void drain(Run run, Sql sql) throws InterruptedException {
-        var tries = new DrainTries(
+        var tries = new DrainAttempts(
                 config.settings().value(NamedSetting.SWITCHOVER_DRAIN).orElseThrow(),
                 run.order.mayTerminate(),
                 config.settings()
-                        .around()
+                        .sidecars()
                         .pooler()
                         .filter(PoolerSpec::hasSessionPools)
                         .isPresent());
@@ -144,17 +144,17 @@ public final class DrainWorker {
                     .map(since -> Duration.ofNanos(waiting.ticker().nanos() - startNanos)
                             .minus(since))
                     .ifPresent(
-                            age -> sql.ask(ANSWER, connection -> OpenTransaction.closeLocalSessions(connection, age)));
+                            age -> sql.ask(QUERY_TIMEOUT, connection -> OpenTransaction.closeLocalSessions(connection, age)));
             var pooled = tries.holds() ? poolers.transactions().get() : OptionalInt.empty();
             var now = Duration.ofNanos(waiting.ticker().nanos() - startNanos);
             tries.advance(
-                    new DrainTries.Sample(sql.ask(ANSWER, OpenTransaction::all).toOptional(), pooled), now);
+                    new DrainAttempts.Sample(sql.ask(QUERY_TIMEOUT, OpenTransaction::all).toOptional(), pooled), now);
             publish(run, tries.phase(), tries.awaited(), tries.holds());
-            waiting.pause().pause(tries.holds() && pooled.orElse(0) == 0 ? WHILE_HELD : BETWEEN_LOOKS);
+            waiting.pause().pause(tries.holds() && pooled.orElse(0) == 0 ? WHILE_HELD : POLL_INTERVAL);
         }
-        sql.hangUp();
+        sql.disconnect();
         while (isWanted(run)) {
-            waiting.pause().pause(BETWEEN_LOOKS);
+            waiting.pause().pause(POLL_INTERVAL);
         }
     }
 

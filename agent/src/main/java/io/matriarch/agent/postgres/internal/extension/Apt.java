@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres.internal.extension;
 
 import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.postgres.internal.server.ProgramRunner.Ran;
+import io.matriarch.agent.postgres.internal.server.ProgramRunner.Result;
 import io.matriarch.agent.postgres.internal.server.ProgramRunner;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +79,7 @@ public record Apt(ProgramRunner commands, List<String> asRoot, Path log) impleme
     }
 
     /** Returns what went wrong. */
-    private Optional<String> change(Duration patience, Stream<String> words) {
+    private Optional<String> change(Duration timeout, Stream<String> words) {
         var command = Stream.of(
                         Stream.of("sh", "-c", RUN, "sh", log.toString()),
                         asRoot.stream(),
@@ -87,15 +87,15 @@ public record Apt(ProgramRunner commands, List<String> asRoot, Path log) impleme
                         words)
                 .flatMap(part -> part)
                 .toList();
-        return switch (commands.run(command, patience)) {
-            case Ran.Exited exited -> Optional.of(exited.errors()).filter(_ -> !exited.succeeded());
-            case Ran.TimedOut _ -> Optional.of("timed out after %d minutes".formatted(patience.toMinutes()));
-            case Ran.NotStarted(var why) -> Optional.of(why);
+        return switch (commands.run(command, timeout)) {
+            case Result.Exited exited -> Optional.of(exited.errors()).filter(_ -> !exited.succeeded());
+            case Result.TimedOut _ -> Optional.of("timed out after %d minutes".formatted(timeout.toMinutes()));
+            case Result.NotStarted(var why) -> Optional.of(why);
         };
     }
 
     private Optional<String> answer(String... words) {
-        return commands.run(List.of(words), QUESTION) instanceof Ran.Exited exited && exited.succeeded()
+        return commands.run(List.of(words), QUESTION) instanceof Result.Exited exited && exited.succeeded()
                 ? Optional.of(exited.output())
                 : Optional.empty();
     }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class SoftwareSurvey {
 
     private static final Logger LOG = LoggerFactory.getLogger(SoftwareSurvey.class);
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     /** With many databases, the pause is this many times as long as the survey. */
@@ -79,14 +79,14 @@ public final class SoftwareSurvey {
     /** Runs the parts of the survey that are due. One thread calls it. */
     public void advance(Sql server, ServerSettings settings) {
         try {
-            var started = server.values(ANSWER, "SELECT pg_postmaster_start_time()");
+            var started = server.values(QUERY_TIMEOUT, "SELECT pg_postmaster_start_time()");
             if (!started.equals(startedAt)) {
                 interrupt();
                 rows.clear();
                 startedAt = started;
                 firstAnswers = waiting.deadline(FIRST_ANSWERS);
             }
-            var databases = server.values(ANSWER, SoftwareQuery.DATABASES);
+            var databases = server.values(QUERY_TIMEOUT, SoftwareQuery.DATABASES);
             rows.keySet().retainAll(new TreeSet<>(databases));
             var asksAll = due.hasPassed();
             unlogged.keySet().removeIf(database -> asksAll || !rows.containsKey(database));
@@ -94,7 +94,7 @@ public final class SoftwareSurvey {
             for (var database : databases) {
                 // A login that waits for a locked catalog would keep its connection slot.
                 if ((asksAll || !rows.containsKey(database))
-                        && !server.values(ANSWER, CatalogGuard.WITH_LOCKED_CATALOG)
+                        && !server.values(QUERY_TIMEOUT, CatalogGuard.WITH_LOCKED_CATALOG)
                                 .contains(database)) {
                     ask(database, settings).ifPresent(answer -> rows.put(database, answer));
                 }
@@ -105,7 +105,7 @@ public final class SoftwareSurvey {
             }
             if (asksAll) {
                 due = waiting.deadline(INTERVAL.plusNanos(
-                        PAUSE_FACTOR * Math.min(waiting.ticker().nanos() - beganNanos, ANSWER.toNanos())));
+                        PAUSE_FACTOR * Math.min(waiting.ticker().nanos() - beganNanos, QUERY_TIMEOUT.toNanos())));
             }
             if (found.isPresent() || rows.size() == databases.size()) {
                 found = Optional.of(
@@ -121,7 +121,7 @@ public final class SoftwareSurvey {
     /** Empty if the database's answer says nothing about this host. */
     private Optional<List<String>> ask(String database, ServerSettings settings) {
         try (var sql = new Sql(() -> Sql.Target.catalogOf(home, settings, database), waiting.ticker())) {
-            return switch (sql.ask(ANSWER, connection -> rowsOf(connection, settings))) {
+            return switch (sql.ask(QUERY_TIMEOUT, connection -> rowsOf(connection, settings))) {
                 case Sql.Answer.Value<List<String>>(var answer) -> {
                     DurabilityQueries.unloggedTables(sql).ifPresent(tables -> unlogged.put(database, tables));
                     yield Optional.of(answer);
@@ -148,7 +148,7 @@ public final class SoftwareSurvey {
 
     private static List<String> rowsOf(Connection connection, ServerSettings settings) throws SQLException {
         var rows = new ArrayList<String>();
-        Sql.values(connection, "SET jit = off; SET statement_timeout = " + ANSWER.toMillis());
+        Sql.values(connection, "SET jit = off; SET statement_timeout = " + QUERY_TIMEOUT.toMillis());
         // The agent starts the server without those that are missing.
         var declared = settings.cluster().parameters();
         Sql.values(

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Runs statements on the catalog of each database that pg_amcheck visits. It uses psql, because the JDBC driver can send only names in UTF-8. */
-record AllDatabases(Programs programs, ProgramRunner commands, Path sockets, int port, Duration patience) {
+record AllDatabases(Programs programs, ProgramRunner commands, Path sockets, int port, Duration timeout) {
     private static final int FIRST_WITH_LOGIN_TRIGGERS = 17;
 
     /** Shows that no row is missing from the output. */
@@ -65,7 +65,7 @@ record AllDatabases(Programs programs, ProgramRunner commands, Path sockets, int
         environment.put("PGOPTIONS", options);
         environment.put("PGCLIENTENCODING", "SQL_ASCII");
         environment.put("PGAPPNAME", "matriarch");
-        var exited = Amcheck.exitOf(commands.run(words, environment, patience, _ -> {}));
+        var exited = Amcheck.exitOf(commands.run(words, environment, timeout, _ -> {}));
         var output = exited.output().strip();
         if (!exited.succeeded() || !output.endsWith(END)) {
             throw new IOException(exited.errors().lines().findFirst().orElse("psql has not answered in full"));

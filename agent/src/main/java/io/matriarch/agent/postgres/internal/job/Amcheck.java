@@ -94,7 +94,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
         }
     }
 
-    private ProgramRunner.Ran.Exited execute(List<String> options, AtomicReference<Optional<String>> skipped)
+    private ProgramRunner.Result.Exited execute(List<String> options, AtomicReference<Optional<String>> skipped)
             throws IOException {
         run.begin("amcheck");
         var words = new ArrayList<>(List.of(
@@ -124,7 +124,7 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
                         skipped.set(Optional.of(line));
                     }
                 }));
-        return new ProgramRunner.Ran.Exited(exited.code(), kept.toString(), exited.errors());
+        return new ProgramRunner.Result.Exited(exited.code(), kept.toString(), exited.errors());
     }
 
     /** Keeps the first entries of each kind, so that the errors of many partitions cannot hide damage. */
@@ -156,15 +156,15 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
                 .map(percent -> Double.parseDouble(percent.group(1)) / 100);
     }
 
-    static ProgramRunner.Ran.Exited exitOf(ProgramRunner.Ran ran) throws IOException {
+    static ProgramRunner.Result.Exited exitOf(ProgramRunner.Result ran) throws IOException {
         return switch (ran) {
-            case ProgramRunner.Ran.Exited exited -> exited;
-            case ProgramRunner.Ran.TimedOut(var program) -> throw new IOException(program + " was cancelled, or timed out");
-            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Result.Exited exited -> exited;
+            case ProgramRunner.Result.TimedOut(var program) -> throw new IOException(program + " was cancelled, or timed out");
+            case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(why);
         };
     }
 
-    static String errorOf(ProgramRunner.Ran.Exited exited) {
+    static String errorOf(ProgramRunner.Result.Exited exited) {
         return exited.errors()
                 .lines()
                 .filter(line -> line.contains("error:") || line.contains("failed to execute"))

@@ -13,7 +13,7 @@ import java.util.Objects;
 /** The extension amcheck in the databases of the member's own server. */
 record AmcheckExtension(JobHost host, ServerSettings settings) {
 
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * pg_amcheck names the extension's schema, but the types of its arguments do not match exactly. A role that can
@@ -59,6 +59,6 @@ record AmcheckExtension(JobHost host, ServerSettings settings) {
                 Objects.requireNonNull(
                         ServerFiles.socket(host.home().sockets(), port).getParent()),
                 port,
-                ANSWER);
+                QUERY_TIMEOUT);
     }
 }

@@ -16,7 +16,7 @@ final class BranchAccess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchAccess.class);
 
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
     /** Long enough for a restart of the member. */
     private static final Duration UNKNOWN_FOR = Duration.ofSeconds(10);
@@ -95,8 +95,8 @@ final class BranchAccess implements AutoCloseable {
         }
         var limits = production.databases();
         var open = control.values(
-                ANSWER, "SELECT oid || ' ' || datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
-        var own = control.ask(ANSWER, BranchSource::databases).orThrow();
+                QUERY_TIMEOUT, "SELECT oid || ' ' || datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
+        var own = control.ask(QUERY_TIMEOUT, BranchSource::databases).orThrow();
         for (var row : open) {
             var oidAndName = row.split(" ", 2);
             var database = oidAndName[1];
@@ -104,7 +104,7 @@ final class BranchAccess implements AutoCloseable {
             var isInvalid = database.indexOf(REPLACEMENT_CHARACTER) >= 0;
             var limit = isInvalid ? Integer.valueOf(0) : limits.get(database);
             if (limit != null && (isInvalid || !limit.equals(own.get(database)))) {
-                control.values(ANSWER, setLimit(Long.parseLong(oidAndName[0]), limit));
+                control.values(QUERY_TIMEOUT, setLimit(Long.parseLong(oidAndName[0]), limit));
             }
             var inProduction = limit == null || limit == 0 ? Optional.<Sql>empty() : production.connect(database);
             if (inProduction.isPresent()) {
@@ -128,12 +128,12 @@ final class BranchAccess implements AutoCloseable {
     }
 
     private static BranchRoles.Catalog roles(Sql branch) throws IOException {
-        return branch.ask(ANSWER, connection -> BranchRoles.read(connection, true)).orThrow();
+        return branch.ask(QUERY_TIMEOUT, connection -> BranchRoles.read(connection, true)).orThrow();
     }
 
     private static void execute(Sql branch, List<String> statements) throws IOException {
         for (var statement : statements) {
-            branch.values(ANSWER, statement);
+            branch.values(QUERY_TIMEOUT, statement);
         }
     }
 

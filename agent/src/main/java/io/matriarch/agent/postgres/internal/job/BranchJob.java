@@ -33,7 +33,7 @@ record BranchJob(JobRun run) {
 
     private static final int FIRST_PORT = 15_432;
     private static final int PORTS = 100;
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofSeconds(2);
     private static final Duration AFTER_FAILED_START = Duration.ofSeconds(30);
 
@@ -46,14 +46,14 @@ record BranchJob(JobRun run) {
     void perform(SideJob.Branch branch) throws IOException {
         freePort(branch);
         var repositories = run.host().sources().repositories().of(run.settings(), Optional.of(branch));
-        var copy = new CopyRestore(run, NICENESS);
+        var copy = new JobRestore(run, NICENESS);
         if (branch.restoration().isPresent()) {
             copy.to(repositories, branch.restoration().get());
         } else {
             copy.toPresent(repositories, false);
         }
         run.begin("opening");
-        var server = new CopyServer(run, NICENESS);
+        var server = new JobServer(run, NICENESS);
         try (var access = new BranchAccess(run)) {
             restrict(server, access);
             var port = freePort(branch);
@@ -69,14 +69,14 @@ record BranchJob(JobRun run) {
     void resume() throws IOException {
         try (var access = new BranchAccess(run)) {
             keep(
-                    new CopyServer(run, NICENESS),
+                    new JobServer(run, NICENESS),
                     access,
                     ProtocolJson.read(Files.readString(run.directory().branchFile()), Open.class));
         }
     }
 
     /** Applies production's revocations while no user can connect. */
-    private void restrict(CopyServer server, BranchAccess access) throws IOException {
+    private void restrict(JobServer server, BranchAccess access) throws IOException {
         server.startPrivate();
         try (var sql = server.connect(BranchAccess.MAINTENANCE, sessionOptions())) {
             access.distrust();
@@ -85,7 +85,7 @@ record BranchJob(JobRun run) {
         server.stop();
     }
 
-    private void publish(CopyServer server, int port) throws IOException {
+    private void publish(JobServer server, int port) throws IOException {
         server.configure(access(port));
         server.start();
     }
@@ -98,7 +98,7 @@ record BranchJob(JobRun run) {
     }
 
     /** A branch that cannot be made to follow production is stopped, and opened again only after it has been. */
-    private void keep(CopyServer server, BranchAccess access, Open open) throws IOException {
+    private void keep(JobServer server, BranchAccess access, Open open) throws IOException {
         int port = open.result().port().orElseThrow();
         run.report("open", open.result());
         var expiry = run.host()
@@ -115,7 +115,7 @@ record BranchJob(JobRun run) {
                 var reopens = mustStop || !server.isRunning();
                 try {
                     if (reopens) {
-                        control.hangUp();
+                        control.disconnect();
                         server.stop();
                         restrict(server, access);
                         publish(server, port);
@@ -151,7 +151,7 @@ record BranchJob(JobRun run) {
             }
         }
         if (!loaded.contentEquals(rules)) {
-            branch.values(ANSWER, "SELECT pg_reload_conf()");
+            branch.values(QUERY_TIMEOUT, "SELECT pg_reload_conf()");
         }
         return rules.toString();
     }

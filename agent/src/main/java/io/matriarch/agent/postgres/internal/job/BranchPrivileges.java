@@ -34,7 +34,7 @@ enum BranchPrivileges {
         UNION ALL SELECT 'FOREIGN DATA WRAPPER', quote_ident(fdwname), fdwowner, fdwacl, acldefault('F', fdwowner), oid
         FROM pg_foreign_data_wrapper""");
 
-    private static final Duration ANSWER = Duration.ofMinutes(2);
+    private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(2);
     private static final int PAGE = 500;
 
     /** A sequence of a column changes its owner with its table. An old function must not run with a new owner's rights. */
@@ -97,24 +97,24 @@ enum BranchPrivileges {
         var query = withPrivileges(objects);
         BranchSource.values(
                 production,
-                ANSWER,
+                QUERY_TIMEOUT,
                 "DECLARE objects NO SCROLL CURSOR WITH HOLD FOR SELECT to_jsonb(o) FROM (%s) o WHERE NOT untouched"
                         .formatted(query));
-        branch.values(ANSWER, "CREATE TEMPORARY VIEW branch AS " + query);
-        branch.values(ANSWER, "CREATE TEMPORARY TABLE production (kind text, name text, owner name, grants jsonb)");
+        branch.values(QUERY_TIMEOUT, "CREATE TEMPORARY VIEW branch AS " + query);
+        branch.values(QUERY_TIMEOUT, "CREATE TEMPORARY TABLE production (kind text, name text, owner name, grants jsonb)");
         for (var page = fetch(production); !page.isEmpty(); page = fetch(production)) {
             branch.values(
-                    ANSWER,
+                    QUERY_TIMEOUT,
                     "INSERT INTO pg_temp.production SELECT * FROM jsonb_populate_recordset(NULL::pg_temp.production, %s)"
                             .formatted(Quoting.literal("[" + String.join(",", page) + "]")));
         }
-        branch.values(ANSWER, "ANALYZE pg_temp.production");
-        branch.values(ANSWER, OWNERS);
-        branch.values(ANSWER, REVOCATIONS);
+        branch.values(QUERY_TIMEOUT, "ANALYZE pg_temp.production");
+        branch.values(QUERY_TIMEOUT, OWNERS);
+        branch.values(QUERY_TIMEOUT, REVOCATIONS);
     }
 
     private static List<String> fetch(Sql production) throws IOException {
-        return BranchSource.values(production, ANSWER, "FETCH %d FROM objects".formatted(PAGE));
+        return BranchSource.values(production, QUERY_TIMEOUT, "FETCH %d FROM objects".formatted(PAGE));
     }
 
     /** One row for each object, with its own privileges and those of its columns. PUBLIC has the empty name. */

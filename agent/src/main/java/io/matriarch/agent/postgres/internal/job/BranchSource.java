@@ -1,7 +1,7 @@
 package io.matriarch.agent.postgres.internal.job;
 
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.internal.catalog.RoleConvergence;
+import io.matriarch.agent.postgres.internal.catalog.RolePlanner;
 import io.matriarch.agent.postgres.internal.server.Configuration;
 import io.matriarch.agent.postgres.internal.server.MemberSettings;
 import io.matriarch.agent.postgres.internal.server.Sql;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BranchSource implements AutoCloseable {
 
-    private static final Duration ANSWER = Duration.ofSeconds(5);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
     /** The primary commits a heartbeat write every second. A foreign upstream may be idle, and clocks may differ. */
     private static final String IS_CURRENT = """
@@ -55,8 +55,8 @@ final class BranchSource implements AutoCloseable {
         this.run = run;
     }
 
-    static List<String> values(Sql production, Duration patience, String query) throws Unknown {
-        return known(production.ask(patience, connection -> Sql.values(connection, query)));
+    static List<String> values(Sql production, Duration timeout, String query) throws Unknown {
+        return known(production.ask(timeout, connection -> Sql.values(connection, query)));
     }
 
     private static <T> T known(Sql.Answer<T> answer) throws Unknown {
@@ -67,7 +67,7 @@ final class BranchSource implements AutoCloseable {
     BranchRoles.Catalog roles() throws Unknown {
         var current = find();
         var isLocal = current.remote().isEmpty();
-        var catalog = known(current.sql().ask(ANSWER, connection -> BranchRoles.read(connection, isLocal)));
+        var catalog = known(current.sql().ask(QUERY_TIMEOUT, connection -> BranchRoles.read(connection, isLocal)));
         if (!isLocal) {
             var settings = run.latestSettings();
             var passwords = new TreeMap<String, Secret>();
@@ -82,12 +82,12 @@ final class BranchSource implements AutoCloseable {
 
     /** Kept, because each new one has another salt, and would look like a change of the password. */
     private Secret verifier(Secret password) {
-        return verifiers.computeIfAbsent(password, _ -> new Secret(RoleConvergence.verifier(password)));
+        return verifiers.computeIfAbsent(password, _ -> new Secret(RolePlanner.verifier(password)));
     }
 
     /** The connection limit of each database; 0 for one that refuses all connections. */
     SortedMap<String, Integer> databases() throws Unknown {
-        return known(found().sql().ask(ANSWER, BranchSource::databases));
+        return known(found().sql().ask(QUERY_TIMEOUT, BranchSource::databases));
     }
 
     static SortedMap<String, Integer> databases(Connection connection) throws SQLException {
@@ -156,7 +156,7 @@ final class BranchSource implements AutoCloseable {
     }
 
     private static boolean isCurrent(Sql sql) {
-        return sql.ask(ANSWER, connection -> !Sql.values(connection, IS_CURRENT).isEmpty())
+        return sql.ask(QUERY_TIMEOUT, connection -> !Sql.values(connection, IS_CURRENT).isEmpty())
                 .toOptional()
                 .orElse(false);
     }

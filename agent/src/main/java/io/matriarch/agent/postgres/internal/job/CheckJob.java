@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 record CheckJob(JobRun run) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckJob.class);
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration REPLAY = Duration.ofMinutes(2);
     private static final int FIRST_WITH_BLACKHOLE = 15;
 
@@ -44,7 +44,7 @@ record CheckJob(JobRun run) {
         var canReadPages = programs.major() >= FIRST_WITH_BLACKHOLE
                 || Tablespaces.links(host.home().data()).isEmpty();
         try (var sql = host.connect(run.settings())) {
-            var hasChecksums = sql.values(ANSWER, "SHOW data_checksums").contains("on");
+            var hasChecksums = sql.values(QUERY_TIMEOUT, "SHOW data_checksums").contains("on");
             var sockets = Objects.requireNonNull(
                     ServerFiles.socket(host.home().sockets(), port).getParent());
             Periodic.during(
@@ -90,7 +90,7 @@ record CheckJob(JobRun run) {
     private void lowerPriority(Sql sql, AtomicReference<List<String>> lowered) {
         try {
             var backends = sql.values(
-                    ANSWER,
+                    QUERY_TIMEOUT,
                     "SELECT pid FROM pg_stat_activity WHERE application_name = '%s' ORDER BY 1"
                             .formatted(Amcheck.APPLICATION));
             if (!backends.equals(lowered.getAndSet(backends)) && !backends.isEmpty()) {
@@ -100,7 +100,7 @@ record CheckJob(JobRun run) {
                         List.of("renice", Integer.toString(Amcheck.NICENESS), "-p"),
                         List.of("ionice", "-c", "2", "-n", "7", "-p"))) {
                     commands.run(
-                            Stream.concat(words.stream(), backends.stream()).toList(), ANSWER);
+                            Stream.concat(words.stream(), backends.stream()).toList(), QUERY_TIMEOUT);
                 }
             }
         } catch (IOException e) {
@@ -117,7 +117,7 @@ record CheckJob(JobRun run) {
                         Quoting.connectionValue(settings.address().value()),
                         settings.cluster().port(),
                         Quoting.connectionValue(
-                                settings.cluster().inside().replicationRole().value()),
+                                settings.cluster().databaseSettings().replicationRole().value()),
                         Quoting.connectionValue(passwordFile().toString()),
                         Amcheck.APPLICATION);
         var environment = new TreeMap<String, String>();
@@ -160,7 +160,7 @@ record CheckJob(JobRun run) {
                 .write(
                         file,
                         Configuration.passwordFileText(
-                                run.settings().cluster().inside().replicationRole(),
+                                run.settings().cluster().databaseSettings().replicationRole(),
                                 run.settings().replicationPassword()));
         return file;
     }

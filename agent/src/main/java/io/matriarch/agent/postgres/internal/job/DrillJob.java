@@ -21,8 +21,8 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
     void perform() throws IOException {
         var directory = run.directory();
         var repositories = run.host().sources().repositories().of(run.settings(), Optional.of(drill));
-        new CopyRestore(run, Amcheck.NICENESS).toPresent(repositories, drill.oldest());
-        var server = new CopyServer(run, Amcheck.NICENESS);
+        new JobRestore(run, Amcheck.NICENESS).toPresent(repositories, drill.oldest());
+        var server = new JobServer(run, Amcheck.NICENESS);
         verifyChecksums(server.programs());
         server.startPrivate();
         moveAmcheck(server);
@@ -47,7 +47,7 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
      * Moves amcheck out of any schema in which users could have put functions of the same names. pg_amcheck creates it
      * where it is missing.
      */
-    private void moveAmcheck(CopyServer server) throws IOException {
+    private void moveAmcheck(JobServer server) throws IOException {
         var databases = new AllDatabases(
                 server.programs(),
                 run.directory().commands(Amcheck.NICENESS),
@@ -88,7 +88,7 @@ record DrillJob(JobRun run, SideJob.Drill drill) {
         }
     }
 
-    private void test(CopyServer server, int number) {
+    private void test(JobServer server, int number) {
         var assertion = drill.assertions().get(number - 1);
         var name = "assertion %d in database %s"
                 .formatted(number, assertion.database().value());

@@ -4,7 +4,7 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.backup.Archiver;
 import io.matriarch.agent.postgres.internal.backup.BackupExpiry;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.job.Preparation;
+import io.matriarch.protocol.internal.job.JobPreparation;
 import io.matriarch.protocol.internal.job.SideJob;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +23,7 @@ final class JobPreparations {
     private final JobHost host;
     private final BackupExpiry expiry;
     private final Runnable changed;
-    private final Map<OperationId, FutureTask<Preparation>> tasks = new LinkedHashMap<>();
+    private final Map<OperationId, FutureTask<JobPreparation>> tasks = new LinkedHashMap<>();
 
     JobPreparations(JobHost host, BackupExpiry expiry, Runnable changed) {
         this.host = host;
@@ -51,34 +51,34 @@ final class JobPreparations {
         }
     }
 
-    synchronized List<Preparation> done() {
+    synchronized List<JobPreparation> done() {
         return tasks.values().stream()
                 .filter(task -> task.state() == Future.State.SUCCESS)
                 .map(FutureTask::resultNow)
                 .toList();
     }
 
-    private Preparation prepare(SideJob job, ServerSettings settings) {
+    private JobPreparation prepare(SideJob job, ServerSettings settings) {
         try {
             if (job.work() instanceof SideJob.Check) {
                 new AmcheckExtension(host, settings).create();
-                return new Preparation(job.id(), Optional.empty(), Optional.empty());
+                return new JobPreparation(job.id(), Optional.empty(), Optional.empty());
             }
             if (job.work() instanceof SideJob.Branch branch
                     && branch.restoration().isPresent()) {
-                return new Preparation(job.id(), Optional.empty(), Optional.empty());
+                return new JobPreparation(job.id(), Optional.empty(), Optional.empty());
             }
             if (!host.waiting()
                     .until(host.waiting().deadline(TIMEOUT), Duration.ofMillis(200), () -> !expiry.isRunning())) {
                 throw new IOException("old backups are still being deleted");
             }
-            return new Preparation(
+            return new JobPreparation(
                     job.id(),
                     Optional.of(new Archiver(host.home(), host.waiting())
-                            .archiveRestorePoint(settings, Preparation.nameOf(job.id()), TIMEOUT)),
+                            .archiveRestorePoint(settings, JobPreparation.nameOf(job.id()), TIMEOUT)),
                     Optional.empty());
         } catch (IOException | RuntimeException e) {
-            return new Preparation(
+            return new JobPreparation(
                     job.id(),
                     Optional.empty(),
                     Optional.of("on %s: %s".formatted(settings.instance(), e.getMessage())));

@@ -4,8 +4,8 @@ import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.internal.NameList;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.JobStatus;
-import io.matriarch.protocol.internal.job.Preparation;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.internal.job.JobPreparation;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class JobRun {
     private final Supplier<ServerSettings> latestSettings;
     private final Runnable changed;
     private final long startedNanos;
-    private final CompletableFuture<Preparation> preparation = new CompletableFuture<>();
+    private final CompletableFuture<JobPreparation> preparation = new CompletableFuture<>();
     private final List<String> findings = new CopyOnWriteArrayList<>();
     private volatile Optional<JobResult.Restored> restored = Optional.empty();
     private volatile NameList unchecked = NameList.NONE;
@@ -81,7 +81,7 @@ final class JobRun {
         status = new JobStatus(directory.id(), status.phase(), Optional.of((int) (100 * share)), status.result());
     }
 
-    synchronized void progress(double share, Recovered recovered) {
+    synchronized void progress(double share, RecoveryProgress recovered) {
         status = new JobStatus(
                 directory.id(),
                 status.phase(),
@@ -90,11 +90,11 @@ final class JobRun {
                 Optional.of(recovered));
     }
 
-    void prepared(Preparation answer) {
+    void prepared(JobPreparation answer) {
         preparation.complete(answer);
     }
 
-    Preparation awaitPrimary() throws IOException {
+    JobPreparation awaitPrimary() throws IOException {
         begin("preparing");
         var waiting = host().waiting();
         if (!waiting.until(

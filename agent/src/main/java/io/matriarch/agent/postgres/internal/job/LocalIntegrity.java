@@ -13,7 +13,7 @@ import io.matriarch.agent.postgres.internal.server.Delay;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.internal.IntegrityReport;
-import io.matriarch.protocol.internal.backup.Catalog;
+import io.matriarch.protocol.internal.backup.BackupCatalog;
 import io.matriarch.protocol.internal.job.JobOrders;
 import io.matriarch.protocol.internal.job.RestoreQuery;
 import io.matriarch.protocol.internal.job.SideJob;
@@ -121,7 +121,7 @@ public final class LocalIntegrity implements IntegrityWork {
     private IntegrityReport report(ServerSettings settings) {
         return new IntegrityReport(
                 host.damage().read(),
-                settings.cluster().around().backups().flatMap(_ -> watch.health()),
+                settings.cluster().sidecars().backups().flatMap(_ -> watch.health()),
                 jobs.statuses(),
                 preparations.done(),
                 survey.found(),
@@ -158,7 +158,7 @@ public final class LocalIntegrity implements IntegrityWork {
     }
 
     @Override
-    public Catalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query) {
+    public BackupCatalog catalog(ServerSettings settings, boolean archivesFirst, Optional<RestoreQuery> query) {
         if (archivesFirst) {
             archiveLatest(settings, ARCHIVING);
         }
@@ -169,11 +169,11 @@ public final class LocalIntegrity implements IntegrityWork {
                     .map(asked -> check(settings, among, asked))
                     .orElseGet(() -> repositories.read(among, query.map(RestoreQuery::restoration), LISTING));
         } catch (IOException e) {
-            return Catalog.unknown(ServerFiles.describe(e));
+            return BackupCatalog.unknown(ServerFiles.describe(e));
         }
     }
 
-    private Catalog check(ServerSettings settings, List<BackrestRepository> among, RestoreQuery asked) {
+    private BackupCatalog check(ServerSettings settings, List<BackrestRepository> among, RestoreQuery asked) {
         try {
             var sources = host.sources().leadingTo(settings.instance(), among, asked.restoration());
             var source = asked.job().orElse(null) instanceof SideJob.Drill drill && drill.oldest()
@@ -186,9 +186,9 @@ public final class LocalIntegrity implements IntegrityWork {
                             asked.restoration().target(),
                             asked.job().isPresent())
                     .require();
-            return new Catalog(List.of(), List.of(), Optional.empty());
+            return new BackupCatalog(List.of(), List.of(), Optional.empty());
         } catch (IOException e) {
-            return Catalog.obstructed(ServerFiles.describe(e), e instanceof RestoreCheck.LaterTablespace);
+            return BackupCatalog.obstructed(ServerFiles.describe(e), e instanceof RestoreCheck.LaterTablespace);
         }
     }
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 /** The indexes of the member's server that pg_amcheck skips without a word. */
 record UncheckedIndexes(JobHost host, ServerSettings settings) {
 
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
     /** Those with a collation other than C (950) and POSIX (951) come first. An invalid index may still enforce uniqueness. */
     private static final String SKIPPED = """
@@ -27,10 +27,10 @@ record UncheckedIndexes(JobHost host, ServerSettings settings) {
 
     void reportTo(JobRun run) throws IOException {
         try (var server = host.connect(settings)) {
-            for (var database : server.values(ANSWER, CLOSED_DATABASES)) {
+            for (var database : server.values(QUERY_TIMEOUT, CLOSED_DATABASES)) {
                 run.skipped(NameList.of("all of database " + ObjectNames.quoted(database)));
             }
-            for (var database : server.values(ANSWER, SoftwareQuery.DATABASES)) {
+            for (var database : server.values(QUERY_TIMEOUT, SoftwareQuery.DATABASES)) {
                 run.skipped(in(database));
             }
         }

@@ -91,7 +91,7 @@ record LocalStanza(
             peer.fetch(transfers, directory.resolve("mirror/info.partial"), directory, _ -> {});
             var version = version();
             var other = lineageOf(theirs);
-            var own = version.isEmpty() ? Optional.<Lineage>empty() : Optional.of(lineageOf(directory));
+            var own = version.isEmpty() ? Optional.<StanzaIdentity>empty() : Optional.of(lineageOf(directory));
             if (own.isPresent() && (own.get().includes(other) || !yields)) {
                 return own.get().includes(other);
             }
@@ -112,8 +112,8 @@ record LocalStanza(
         }
     }
 
-    private Lineage lineageOf(StanzaDirectory stanza) throws IOException {
-        return Lineage.parse(repository.archiveInfoIn(stanza.root()));
+    private StanzaIdentity lineageOf(StanzaDirectory stanza) throws IOException {
+        return StanzaIdentity.parse(repository.archiveInfoIn(stanza.root()));
     }
 
     private void requireVersion(String version) throws IOException {

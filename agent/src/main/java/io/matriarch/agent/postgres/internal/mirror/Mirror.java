@@ -28,9 +28,9 @@ public final class Mirror {
     private static final Duration ABANDONED = Duration.ofMinutes(11);
 
     private final MirrorHost host;
-    private final Object turn = new Object();
+    private final Object step = new Object();
 
-    /** All guarded by {@link #turn}. */
+    /** All guarded by {@link #step}. */
     private long requested;
 
     private long answered;
@@ -49,15 +49,15 @@ public final class Mirror {
     /** Begins a round, or ends the mirror where the settings have none. Does not block. */
     public void follow(ServerSettings settings, boolean leads) {
         var number = settings.cluster()
-                .around()
+                .sidecars()
                 .backups()
                 .flatMap(BackrestOptions::mirrored)
-                .filter(_ -> settings.cluster().inside().upstream().isEmpty())
-                .filter(_ -> settings.members().stream().filter(Member::mayLead).count() > 1)
+                .filter(_ -> settings.cluster().databaseSettings().upstream().isEmpty())
+                .filter(_ -> settings.members().stream().filter(Member::mayBePromoted).count() > 1)
                 .filter(_ -> Member.of(settings.instance(), settings.members())
-                        .filter(Member::mayLead)
+                        .filter(Member::mayBePromoted)
                         .isPresent());
-        synchronized (turn) {
+        synchronized (step) {
             request = number.map(repository -> new Request(settings, leads, repository));
             if (request.isPresent() && !runs) {
                 runs = true;
@@ -65,19 +65,19 @@ public final class Mirror {
                 Thread.ofPlatform().daemon().name("mirror").start(this::run);
             }
             requested++;
-            turn.notifyAll();
+            step.notifyAll();
         }
     }
 
     /** Waits at most {@code limit} until the WAL that other members have now is copied, or has failed to be. */
     public void catchUp(Duration limit) {
         var deadline = Deadline.in(limit, host.ticker());
-        synchronized (turn) {
+        synchronized (step) {
             var own = ++requested;
-            turn.notifyAll();
+            step.notifyAll();
             try {
                 while (runs && answered < own && !deadline.hasPassed()) {
-                    turn.wait(deadline.leftOrAtLeast(Duration.ofMillis(1)).toMillis());
+                    step.wait(deadline.leftOrAtLeast(Duration.ofMillis(1)).toMillis());
                 }
             } catch (InterruptedException cancelled) {
                 Thread.currentThread().interrupt();
@@ -112,18 +112,18 @@ public final class Mirror {
             Thread.currentThread().interrupt();
         } finally {
             end();
-            synchronized (turn) {
+            synchronized (step) {
                 runs = false;
-                turn.notifyAll();
+                step.notifyAll();
             }
         }
     }
 
     private Optional<Request> await() throws InterruptedException {
         var deadline = Deadline.in(ABANDONED, host.ticker());
-        synchronized (turn) {
+        synchronized (step) {
             while (requested == answered && !deadline.hasPassed()) {
-                turn.wait(deadline.leftOrAtLeast(Duration.ofMillis(1)).toMillis());
+                step.wait(deadline.leftOrAtLeast(Duration.ofMillis(1)).toMillis());
             }
             return request.filter(_ -> requested != answered);
         }
@@ -152,9 +152,9 @@ public final class Mirror {
             LOG.warn("cannot mirror the backup repository: {}", e.toString());
             session.ifPresent(running -> running.report(List.of(e)));
         }
-        synchronized (turn) {
+        synchronized (step) {
             answered = requested;
-            turn.notifyAll();
+            step.notifyAll();
         }
     }
 
@@ -162,7 +162,7 @@ public final class Mirror {
     private void serve(MirrorSession.WalRound wal) throws IOException {
         long number;
         Optional<Request> asked;
-        synchronized (turn) {
+        synchronized (step) {
             if (requested == answered) {
                 return;
             }
@@ -172,9 +172,9 @@ public final class Mirror {
         try {
             wal.run(asked.orElseThrow(() -> new IOException("the mirror has been turned off")));
         } finally {
-            synchronized (turn) {
+            synchronized (step) {
                 answered = asked.isPresent() ? number : answered;
-                turn.notifyAll();
+                step.notifyAll();
             }
         }
     }

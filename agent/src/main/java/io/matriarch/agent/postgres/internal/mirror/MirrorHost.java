@@ -68,7 +68,7 @@ public record MirrorHost(
         var isAdopted = InheritedConfiguration.of(home).isPresent();
         var peers = new ArrayList<Peer>();
         for (var member : settings.members()) {
-            if (member.mayLead() && !member.instance().equals(settings.instance())) {
+            if (member.mayBePromoted() && !member.instance().equals(settings.instance())) {
                 var server = new PostgresServer.Upstream(
                         member.instance().value(),
                         member.address(),

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class MirrorSession implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSession.class);
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
     /** Two rounds and a half. A mirror that was complete within this time is reported without its age, so that its report does not change. */
     private static final Duration CURRENT = Duration.ofSeconds(75);
@@ -54,7 +54,7 @@ final class MirrorSession implements AutoCloseable {
     private final MirrorHost host;
     private final LocalStanza local;
     private final StanzaDirectory stanza;
-    private final Map<InstanceId, Copier> copiers = new HashMap<>();
+    private final Map<InstanceId, PeerCopier> copiers = new HashMap<>();
     private final Sql sql;
 
     /**
@@ -64,7 +64,7 @@ final class MirrorSession implements AutoCloseable {
     private final Path sharedMark;
 
     private volatile Mirror.Request request;
-    private List<Copier.Source> sources = List.of();
+    private List<PeerCopier.Source> sources = List.of();
     private Optional<Instant> walCompleteAt = Optional.empty();
     private Optional<Instant> ledSince = Optional.empty();
     private String appliedExpiries = "";
@@ -117,7 +117,7 @@ final class MirrorSession implements AutoCloseable {
         try {
             // The backups that replace the expired ones come first, unless they need the space.
             if (isFull || isComplete) {
-                Copier.discardStaged(stanza);
+                PeerCopier.discardStaged(stanza);
                 expire();
             }
             if (isComplete) {
@@ -146,13 +146,13 @@ final class MirrorSession implements AutoCloseable {
     private Peer.Pace paced(Schedule schedule) {
         var resumed = new AtomicLong(host.ticker().nanos());
         return bytes -> {
-            LockSupport.parkNanos(Math.min(host.ticker().nanos() - resumed.get(), ANSWER.toNanos()));
+            LockSupport.parkNanos(Math.min(host.ticker().nanos() - resumed.get(), QUERY_TIMEOUT.toNanos()));
             schedule.ifDue(next -> {
                 var problems = new ArrayList<IOException>();
                 copyWal(next, problems);
                 report(problems);
             });
-            stanza.requireRoom(2 * bytes);
+            stanza.requireSpace(2 * bytes);
             resumed.set(host.ticker().nanos());
         };
     }
@@ -162,7 +162,7 @@ final class MirrorSession implements AutoCloseable {
     }
 
     /** What another standby cannot give comes from the primary, so its failure is no problem of this mirror. */
-    private static void attempt(Copier.Source source, List<IOException> problems, Step step) {
+    private static void attempt(PeerCopier.Source source, List<IOException> problems, Step step) {
         try {
             step.run();
         } catch (IOException e) {
@@ -190,7 +190,7 @@ final class MirrorSession implements AutoCloseable {
                                     stanza,
                                     lines -> host.updateExpiries(stanza, record -> record.addLines(lines)));
                     source.copier()
-                            .copyWal(source, stanza, ExpiryRecord.of(stanza), bytes -> stanza.requireRoom(2 * bytes));
+                            .copyWal(source, stanza, ExpiryRecord.of(stanza), bytes -> stanza.requireSpace(2 * bytes));
                 });
             }
             walCompleteAt = Optional.of(began).filter(_ -> !isShared && problems.isEmpty());
@@ -205,13 +205,13 @@ final class MirrorSession implements AutoCloseable {
     private void serve() throws IOException {
         var settings = request.settings();
         var isPrimary = request.leads();
-        Sql.Question<Boolean> question = connection -> isPrimary
+        Sql.Query<Boolean> question = connection -> isPrimary
                 && RepositoryFunctions.create(
-                        connection, settings.cluster().inside().replicationRole());
-        var answer = sql.ask(ANSWER, question);
+                        connection, settings.cluster().databaseSettings().replicationRole());
+        var answer = sql.ask(QUERY_TIMEOUT, question);
         // The first question after a restart of the server only finds the connection closed.
         if (!(answer instanceof Sql.Answer.Value<Boolean>)) {
-            answer = sql.ask(ANSWER, question);
+            answer = sql.ask(QUERY_TIMEOUT, question);
         }
         if (answer instanceof Sql.Answer.Rejected<Boolean>) {
             LOG.warn("cannot create the functions by which members read the backups: {}", answer.problem());
@@ -222,7 +222,7 @@ final class MirrorSession implements AutoCloseable {
     }
 
     /** The standbys come first, which spares the primary. */
-    private List<Copier.Source> open(SharingProbe probe, List<IOException> problems) throws IOException {
+    private List<PeerCopier.Source> open(SharingProbe probe, List<IOException> problems) throws IOException {
         var peers = host.peers(request.settings(), stanza);
         var listings = new LinkedHashMap<Peer, Peer.Listing>();
         var failures = new ArrayList<String>();
@@ -243,11 +243,11 @@ final class MirrorSession implements AutoCloseable {
         } catch (IOException e) {
             problems.add(e);
         }
-        var opened = new ArrayList<Copier.Source>();
+        var opened = new ArrayList<PeerCopier.Source>();
         for (var peer : listings.entrySet().stream()
                 .sorted(Comparator.comparing(one -> !one.getValue().isPrimary()))
                 .toList()) {
-            var copier = copiers.computeIfAbsent(peer.getKey().instance(), _ -> new Copier());
+            var copier = copiers.computeIfAbsent(peer.getKey().instance(), _ -> new PeerCopier());
             try {
                 copier.open(peer.getKey(), peer.getValue(), local, request.leads())
                         .ifPresentOrElse(opened::addFirst, () -> {
@@ -317,26 +317,26 @@ final class MirrorSession implements AutoCloseable {
         }
     }
 
-    private void keepWal(boolean hasRoom) {
+    private void keepWal(boolean hasSpace) {
         var now = host.clock().instant();
         ledSince = request.leads() ? ledSince.or(() -> Optional.of(now)) : Optional.empty();
         var isTight = DiskSpace.at(host.home().data().resolve("pg_wal"))
                 .filter(disk -> disk.freeBytes() < new DiskLimits(disk.totalBytes()).takeOver())
                 .isPresent();
         if (isShared
-                || !hasRoom
+                || !hasSpace
                 || isTight
                 || ledSince.filter(since -> since.plus(AFTER_PROMOTION).isBefore(now))
                         .isPresent()) {
-            sql.forget();
+            sql.abortConnection();
             return;
         }
         try {
             var mirrored = walCompleteAt.isPresent() ? stanza.newestWal() : Optional.<String>empty();
-            if (sql.ask(ANSWER, connection -> KeptWal.after(connection, mirrored))
+            if (sql.ask(QUERY_TIMEOUT, connection -> MirrorSlot.after(connection, mirrored))
                     instanceof Sql.Answer.Rejected<?>(var _, var why)) {
                 LOG.warn("cannot keep the WAL that the mirror lacks: {}", why);
-                sql.forget();
+                sql.abortConnection();
             }
         } catch (IOException e) {
             LOG.warn("cannot list the mirror's WAL: {}", e.toString());

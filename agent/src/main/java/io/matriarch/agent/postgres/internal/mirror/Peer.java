@@ -212,11 +212,11 @@ record Peer(InstanceId instance, List<String> psql, ProgramRunner commands, Path
                 "--command=" + arguments,
                 "--command=" + copy));
         var failure = switch (commands.run(words, Map.of("PGOPTIONS", OPTIONS), TIMEOUT, _ -> {})) {
-            case ProgramRunner.Ran.Exited exited ->
+            case ProgramRunner.Result.Exited exited ->
                 Optional.of(exited.errors().lines().findFirst().orElse("psql has failed"))
                         .filter(_ -> !exited.succeeded());
-            case ProgramRunner.Ran.TimedOut _ -> Optional.of("timed out");
-            case ProgramRunner.Ran.NotStarted(var why) -> Optional.of(why);
+            case ProgramRunner.Result.TimedOut _ -> Optional.of("timed out");
+            case ProgramRunner.Result.NotStarted(var why) -> Optional.of(why);
         };
         if (failure.isPresent()) {
             Files.deleteIfExists(received);

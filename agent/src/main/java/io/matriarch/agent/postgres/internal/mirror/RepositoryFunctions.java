@@ -48,7 +48,7 @@ final class RepositoryFunctions {
     private RepositoryFunctions() {}
 
     static void serve(Home home, ServerFiles files, InstanceId self, Path repository) throws IOException {
-        files.configure(home.data().resolve(FILE), "%s\n%s\n%s\n".formatted(self, repository, self.cluster()));
+        files.updateWithoutSync(home.data().resolve(FILE), "%s\n%s\n%s\n".formatted(self, repository, self.cluster()));
     }
 
     static void stopServing(Home home) throws IOException {

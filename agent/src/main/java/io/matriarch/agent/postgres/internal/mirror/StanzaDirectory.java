@@ -106,7 +106,7 @@ record StanzaDirectory(Path root, ClusterName cluster, ServerFiles files) {
     /**
      * With less free space a member would raise a warning, and could not take over from a primary whose disk is full.
      */
-    void requireRoom(long bytes) throws Full {
+    void requireSpace(long bytes) throws Full {
         var disk = DiskSpace.at(root);
         if (disk.isPresent()) {
             var kept = new DiskLimits(disk.get().totalBytes()).takeOver();

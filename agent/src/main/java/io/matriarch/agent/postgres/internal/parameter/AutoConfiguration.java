@@ -52,12 +52,12 @@ public final class AutoConfiguration {
      */
     public synchronized boolean clean(Map<String, Integer> ofPrimary) throws IOException {
         least = ofPrimary;
-        return !takeOut().isEmpty();
+        return !removeManaged().isEmpty();
     }
 
     /** The same, and remembers it for {@link #alterations}; the server has to read its configuration if it returns true. */
     public synchronized boolean cleanWhileRunning() throws IOException {
-        var names = takeOut();
+        var names = removeManaged();
         removed.addAll(names);
         return !names.isEmpty();
     }
@@ -87,11 +87,11 @@ public final class AutoConfiguration {
         removed.clear();
     }
 
-    private List<String> takeOut() throws IOException {
+    private List<String> removeManaged() throws IOException {
         var before = Files.exists(file) ? Files.readString(file) : "";
         var decided = before.lines()
                 .filter(AutoConfiguration::isSetting)
-                .filter(this::isDecided)
+                .filter(this::isManaged)
                 .map(AutoConfiguration::name)
                 .toList();
         set = names(before, name -> !decided.contains(name));
@@ -106,7 +106,7 @@ public final class AutoConfiguration {
         return !line.isBlank() && !line.strip().startsWith("#");
     }
 
-    private boolean isDecided(String line) {
+    private boolean isManaged(String line) {
         var name = name(line);
         var value = number(line.substring(line.indexOf('=') + 1));
         if (value < least.getOrDefault(name, 0)) {

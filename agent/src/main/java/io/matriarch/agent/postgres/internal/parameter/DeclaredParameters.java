@@ -9,7 +9,7 @@ import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import io.matriarch.agent.postgres.internal.server.Parameters;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
 import io.matriarch.agent.postgres.internal.upgrade.UpgradeSettings;
-import io.matriarch.protocol.agent.ContentsReport;
+import io.matriarch.protocol.agent.DatabaseObjectsReport;
 import io.matriarch.protocol.agent.ParameterReport;
 import io.matriarch.protocol.agent.PostgresReport;
 import io.matriarch.protocol.internal.defaults.DefaultParameters;
@@ -43,7 +43,7 @@ public final class DeclaredParameters {
     private final ParameterCheck check;
     private final Libraries libraries;
     private final Supplier<Programs.Search> programs;
-    private volatile @Nullable Judged judged;
+    private volatile @Nullable Validation validation;
     private volatile SortedMap<String, Integer> least = Collections.emptySortedMap();
     private volatile List<String> held = List.of();
     private volatile List<String> missing = List.of();
@@ -68,11 +68,11 @@ public final class DeclaredParameters {
     }
 
     /** The result of validating a declaration. */
-    private record Judged(
+    private record Validation(
             SortedMap<String, String> declared, SortedMap<String, String> refused, SortedMap<String, String> values) {
 
         /** Also rejects {@code others}, and takes their values from {@code before}. */
-        Judged refusing(SortedMap<String, String> others, SortedMap<String, String> before) {
+        Validation refusing(SortedMap<String, String> others, SortedMap<String, String> before) {
             var all = new TreeMap<>(refused);
             all.putAll(others);
             var rest = new TreeMap<>(values);
@@ -80,7 +80,7 @@ public final class DeclaredParameters {
                 rest.remove(name);
                 Optional.ofNullable(before.get(name)).ifPresent(value -> rest.put(name, value));
             });
-            return new Judged(declared, all, rest);
+            return new Validation(declared, all, rest);
         }
     }
 
@@ -91,9 +91,9 @@ public final class DeclaredParameters {
         forDefaults = hasDefaults && programs.get() instanceof Programs.Search.Found(var found)
                 ? Optional.of(found)
                 : Optional.empty();
-        var values = new TreeMap<>(loadable(judgedFor(settings).values(), cluster));
+        var values = new TreeMap<>(loadable(validationFor(settings).values(), cluster));
         var usual = new TreeMap<>(HostDefaults.of(home, cluster.parameters()));
-        cluster.inside()
+        cluster.databaseSettings()
                 .tuning()
                 .ifPresent(tuning -> usual.putAll(Tuning.of(tuning, Machine.at(hasDefaults ? wal() : directory))));
         usual.putAll(UpgradeSettings.storedIn(home.data()));
@@ -110,7 +110,7 @@ public final class DeclaredParameters {
             withoutInherited(defaults).forEach(values::putIfAbsent);
         }
         values.putAll(new DefaultParameters(cluster).forced());
-        return new Parameters(cluster.parameterMark(), values, usual, least);
+        return new Parameters(cluster.parameterDigest(), values, usual, least);
     }
 
     private Path wal() {
@@ -144,7 +144,7 @@ public final class DeclaredParameters {
 
     /** Another major version accepts other parameters, and has its own libraries. */
     public void forgetVersion() {
-        judged = null;
+        validation = null;
         libraries.forgetServer();
     }
 
@@ -165,19 +165,19 @@ public final class DeclaredParameters {
         return loadable.parameters();
     }
 
-    private Judged judgedFor(ServerSettings settings) throws IOException {
+    private Validation validationFor(ServerSettings settings) throws IOException {
         var declared = withoutInherited(new DefaultParameters(settings.cluster()).refusable(major()));
         declared.putAll(settings.cluster().parameters());
-        var known = judged;
+        var known = validation;
         if (known == null || !known.declared().equals(declared)) {
-            known = judge(declared);
-            judged = known;
+            known = validate(declared);
+            validation = known;
         }
         return known;
     }
 
-    private Judged judge(SortedMap<String, String> declared) throws IOException {
-        var all = new Judged(declared, new TreeMap<>(), Configuration.takenOver(declared));
+    private Validation validate(SortedMap<String, String> declared) throws IOException {
+        var all = new Validation(declared, new TreeMap<>(), Configuration.applicable(declared));
         if (all.values().isEmpty() || !(programs.get() instanceof Programs.Search.Found(var found))) {
             return all;
         }
@@ -196,12 +196,12 @@ public final class DeclaredParameters {
     }
 
     /** Sets the primary's current values of the parameters that must not be lower on a standby. */
-    public void primaryHas(SortedMap<String, Integer> values) {
+    public void setPrimaryLimits(SortedMap<String, Integer> values) {
         least = values;
     }
 
     /** Records the parameters that have the primary's value instead of the declared one. */
-    public void holds(List<String> names) {
+    public void setHeld(List<String> names) {
         held = names;
     }
 
@@ -215,19 +215,19 @@ public final class DeclaredParameters {
     public Outcome start(ServerSettings settings, Attempt attempt) throws IOException {
         var outcome = attempt.make();
         var first = outcome;
-        while (outcome instanceof Outcome.Failed(var why) && areToBlame(settings, why)) {
+        while (outcome instanceof Outcome.Failed(var why) && rejectSuspects(settings, why)) {
             outcome = attempt.make();
         }
         if (outcome instanceof Outcome.Done) {
-            areProven();
+            saveAsProven();
             return outcome;
         }
-        judged = null;
+        validation = null;
         return first;
     }
 
     /** Saves the configuration with which the server has started. */
-    private void areProven() {
+    private void saveAsProven() {
         try {
             files.update(proven, Files.readString(present));
         } catch (IOException e) {
@@ -239,8 +239,8 @@ public final class DeclaredParameters {
      * Rejects the parameters that differ from the last successful start, until the declaration changes. If PostgreSQL's
      * error names some of them, only those are rejected. Returns whether another attempt is worthwhile.
      */
-    private boolean areToBlame(ServerSettings settings, String why) throws IOException {
-        var now = judgedFor(settings);
+    private boolean rejectSuspects(ServerSettings settings, String why) throws IOException {
+        var now = validationFor(settings);
         var before = valuesIn(proven);
         var others = new TreeMap<>(loadable(now.values(), settings.cluster()));
         others.entrySet().removeIf(entry -> entry.getValue().equals(before.get(entry.getKey())));
@@ -249,7 +249,7 @@ public final class DeclaredParameters {
         ParameterCheck.namedIn(reason, others)
                 .forEach(name -> blamed.put(name, "PostgreSQL does not start with this value: " + reason));
         var next = now.refusing(blamed, before);
-        judged = next;
+        validation = next;
         // Another attempt with the same values would fail too.
         return !next.values().equals(now.values());
     }
@@ -258,7 +258,7 @@ public final class DeclaredParameters {
     public PostgresReport complete(
             PostgresReport said,
             Optional<Integer> version,
-            Optional<ContentsReport> contents,
+            Optional<DatabaseObjectsReport> contents,
             AutoConfiguration.Alterations altered) {
         var substitute = said.version()
                 .map(full -> full / 10_000)
@@ -282,7 +282,7 @@ public final class DeclaredParameters {
     }
 
     private SortedMap<String, String> refused() {
-        var known = judged;
+        var known = validation;
         return known == null ? Collections.emptySortedMap() : known.refused();
     }
 }

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Libraries {
 
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     /** Any user may set it, so PostgreSQL loads these only from its plugins directory. */
-    private static final String FOR_EVERYBODY = "local_preload_libraries";
+    private static final String LOCAL_PRELOAD = "local_preload_libraries";
 
     private static final List<String> LISTS =
-            List.of("shared_preload_libraries", "session_preload_libraries", FOR_EVERYBODY);
+            List.of("shared_preload_libraries", "session_preload_libraries", LOCAL_PRELOAD);
     private static final String LIBDIR = "$libdir/";
     private static final Pattern COMMA = Pattern.compile(",");
 
@@ -49,7 +49,7 @@ public final class Libraries {
 
     /** Asks a running server for its library directory. Until one answers, that of its binaries is used. */
     void askServer() {
-        sql.ask(ANSWER, Libraries::directory).toOptional().ifPresent(answer -> place = new Place(answer));
+        sql.ask(QUERY_TIMEOUT, Libraries::directory).toOptional().ifPresent(answer -> place = new Place(answer));
     }
 
     void forgetServer() {
@@ -78,7 +78,7 @@ public final class Libraries {
         if (directory.isPresent() && !parameters.containsKey("dynamic_library_path")) {
             for (var list : LISTS) {
                 var declared = namesIn(parameters.getOrDefault(list, ""));
-                var place = list.equals(FOR_EVERYBODY) ? directory.get().resolve("plugins") : directory.get();
+                var place = list.equals(LOCAL_PRELOAD) ? directory.get().resolve("plugins") : directory.get();
                 var there = declared.stream()
                         .filter(library -> isThere(place, directory.get(), library))
                         .toList();

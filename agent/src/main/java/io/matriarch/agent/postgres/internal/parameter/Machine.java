@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.parameter;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.matriarch.agent.postgres.internal.server.DiskSpace;
-import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.agent.ResourceHeadroom.Disk;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class ParameterCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParameterCheck.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Pattern MESSAGE = Pattern.compile("(LOG|FATAL|ERROR|HINT|DETAIL):  (.*)");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"");
 
@@ -47,9 +47,9 @@ public final class ParameterCheck {
         var left = new TreeMap<>(parameters);
         // PostgreSQL reports unknown names before it checks any value.
         while (!left.isEmpty()) {
-            var news = complaints(left, programs);
-            refused.putAll(news);
-            if (!left.keySet().removeAll(news.keySet())) {
+            var found = complaints(left, programs);
+            refused.putAll(found);
+            if (!left.keySet().removeAll(found.keySet())) {
                 break;
             }
         }
@@ -61,7 +61,7 @@ public final class ParameterCheck {
         try {
             var lines = new ArrayList<String>();
             parameters.forEach((name, value) -> lines.add(name + " = " + Quoting.setting(value)));
-            files.configure(file, String.join("\n", lines) + "\n");
+            files.updateWithoutSync(file, String.join("\n", lines) + "\n");
             var words = List.of(
                     programs.of("postgres").toString(),
                     "-D",
@@ -72,11 +72,11 @@ public final class ParameterCheck {
                     "lc_messages=C",
                     "-C",
                     "max_connections");
-            return switch (commands.run(words, PATIENCE)) {
-                case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new TreeMap<>();
-                case ProgramRunner.Ran.Exited exited -> complaintsIn(exited.errors(), parameters.keySet());
-                case ProgramRunner.Ran.TimedOut(var program) -> unknown(program + " timed out");
-                case ProgramRunner.Ran.NotStarted(var why) -> unknown(why);
+            return switch (commands.run(words, TIMEOUT)) {
+                case ProgramRunner.Result.Exited exited when exited.succeeded() -> new TreeMap<>();
+                case ProgramRunner.Result.Exited exited -> complaintsIn(exited.errors(), parameters.keySet());
+                case ProgramRunner.Result.TimedOut(var program) -> unknown(program + " timed out");
+                case ProgramRunner.Result.NotStarted(var why) -> unknown(why);
             };
         } catch (IOException e) {
             return unknown(String.valueOf(e.getMessage()));

@@ -37,6 +37,6 @@ public final class StandbyLimits {
 
     /** The report with the reason for the pause, if any value is {@link #exceeded}. */
     public static PostgresReport explain(PostgresReport report, List<String> exceeded) {
-        return exceeded.isEmpty() ? report : report.quoting(ServerErrors.TOO_LOW + String.join(", ", exceeded));
+        return exceeded.isEmpty() ? report : report.withError(ServerErrors.TOO_LOW + String.join(", ", exceeded));
     }
 }

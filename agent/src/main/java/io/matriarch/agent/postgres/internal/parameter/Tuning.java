@@ -15,13 +15,13 @@ final class Tuning {
 
     private static final long MEGABYTE = 1024L * 1024;
     private static final long GIGABYTE = 1024 * MEGABYTE;
-    private static final long LEAST_BUFFERS = 128 * MEGABYTE;
+    private static final long MIN_BUFFERS = 128 * MEGABYTE;
 
     private Tuning() {}
 
     /** By name, for a server that has the machine to itself. */
     static SortedMap<String, String> of(TuningSpec spec, Machine machine) {
-        var buffers = Math.max(LEAST_BUFFERS, (long) (machine.memory() * spec.bufferShare()));
+        var buffers = Math.max(MIN_BUFFERS, (long) (machine.memory() * spec.bufferShare()));
         var connections = spec.maxConnections();
         var values = new TreeMap<String, String>();
         values.put("max_connections", Integer.toString(connections));

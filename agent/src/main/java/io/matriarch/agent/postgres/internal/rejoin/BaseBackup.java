@@ -53,11 +53,11 @@ public final class BaseBackup {
         wal.ifPresent(directory -> words.add("--waldir=" + directory));
         tablespaces.forEach((from, to) -> words.add("--tablespace-mapping=" + escaped(from) + "=" + escaped(to)));
         return switch (commands.runWhileActive(words, LONGEST_IDLE, line -> report(line, progress))) {
-            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> new Outcome.Done();
-            case ProgramRunner.Ran.Exited exited -> new Outcome.Failed(withoutProgress(exited.errors()));
-            case ProgramRunner.Ran.TimedOut(var program) ->
+            case ProgramRunner.Result.Exited exited when exited.succeeded() -> new Outcome.Done();
+            case ProgramRunner.Result.Exited exited -> new Outcome.Failed(withoutProgress(exited.errors()));
+            case ProgramRunner.Result.TimedOut(var program) ->
                 new Outcome.TimedOut(program + " made no progress for " + Durations.text(LONGEST_IDLE));
-            case ProgramRunner.Ran.NotStarted(var why) -> new Outcome.Failed(why);
+            case ProgramRunner.Result.NotStarted(var why) -> new Outcome.Failed(why);
         };
     }
 

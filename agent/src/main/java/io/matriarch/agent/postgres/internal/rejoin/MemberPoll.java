@@ -1,8 +1,8 @@
 package io.matriarch.agent.postgres.internal.rejoin;
 
-import io.matriarch.agent.postgres.Fitness;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.internal.discard.GivenUpParameter;
+import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
 import io.matriarch.runtime.Deadline;
 import java.util.List;
 import java.util.Optional;
@@ -14,36 +14,36 @@ import java.util.function.Predicate;
 /** Asks several servers for their history at once, and hands out the answers as they come: a lost host delays none of the others. */
 public final class MemberPoll {
 
-    /** @param published its value of {@link GivenUpParameter} */
-    public record Answer(Upstream member, Fitness.Past past, String published) {}
+    /** @param published its value of {@link DiscardedWalParameter} */
+    public record Answer(Upstream member, TimelineCompatibility.WalHistory past, String published) {}
 
     private final BlockingQueue<Optional<Answer>> answers;
     private final Deadline deadline;
     private int open;
 
-    public MemberPoll(List<Upstream> members, Comparison comparison, Deadline deadline) {
+    public MemberPoll(List<Upstream> members, TimelineComparison comparison, Deadline deadline) {
         this(members, comparison, deadline, _ -> false);
     }
 
     /** @param maySucceed which members are also asked what they have published; that delays their answers */
     public MemberPoll(
-            List<Upstream> members, Comparison comparison, Deadline deadline, Predicate<Fitness.Past> maySucceed) {
+            List<Upstream> members, TimelineComparison comparison, Deadline deadline, Predicate<TimelineCompatibility.WalHistory> maySucceed) {
         var queue = new LinkedBlockingQueue<Optional<Answer>>();
         this.answers = queue;
         this.deadline = deadline;
         this.open = members.size();
         members.forEach(member -> Thread.startVirtualThread(() -> {
-            try (var history = comparison.historyOf(member)) {
-                queue.add(history.past()
+            try (var history = comparison.sessionWith(member)) {
+                queue.add(history.walHistory()
                         .toOptional()
                         .map(past -> new Answer(
                                 member,
                                 past,
                                 Optional.of(past)
                                         .filter(maySucceed)
-                                        .flatMap(_ -> history.setting(GivenUpParameter.NAME)
+                                        .flatMap(_ -> history.setting(DiscardedWalParameter.NAME)
                                                 .toOptional())
-                                        .orElse(GivenUpParameter.PENDING))));
+                                        .orElse(DiscardedWalParameter.PENDING))));
             }
         }));
     }

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.rejoin;
 
 import io.matriarch.agent.postgres.internal.server.ControlFile;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
-import io.matriarch.agent.postgres.internal.wal.LeaderHistory;
+import io.matriarch.agent.postgres.internal.wal.UpstreamSession;
 import io.matriarch.agent.postgres.internal.wal.Quarantine;
 import io.matriarch.agent.postgres.internal.wal.RewindFilter;
 import io.matriarch.agent.postgres.internal.wal.WalFiles;
@@ -48,7 +48,7 @@ public final class RewindWal implements AutoCloseable {
     }
 
     /** Copies the upstream's segments that are older than all local ones, newest first, for as long as it has them. */
-    public void fetchOlder(LeaderHistory leader) throws IOException {
+    public void fetchOlder(UpstreamSession leader) throws IOException {
         long oldest;
         try (var entries = Files.list(wal)) {
             oldest = entries.flatMap(file -> segmentOf(file).stream()).reduce(forkSegment, Math::min);
@@ -65,7 +65,7 @@ public final class RewindWal implements AutoCloseable {
         return WalFiles.segmentOf(file.getFileName().toString(), segmentBytes);
     }
 
-    private boolean fetch(LeaderHistory leader, String name) throws IOException {
+    private boolean fetch(UpstreamSession leader, String name) throws IOException {
         var partial = wal.resolve("xlogtemp.fetched");
         try {
             Files.deleteIfExists(partial);
@@ -108,7 +108,7 @@ public final class RewindWal implements AutoCloseable {
      * first that either lacks. The comparison has read them from the start of recovery on. Older ones are read here,
      * and not used if one is damaged.
      */
-    public void reuse(LeaderHistory leader, ControlFile control) throws IOException {
+    public void reuse(UpstreamSession leader, ControlFile control) throws IOException {
         var first = forkSegment;
         for (var name : leader.segmentsBefore(withoutTimeline(forkSegment))) {
             if (WalFiles.segmentOf(name, segmentBytes).orElseThrow() >= first) {

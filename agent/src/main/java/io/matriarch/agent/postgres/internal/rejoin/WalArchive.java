@@ -11,7 +11,7 @@ import java.time.Duration;
 /** Asks the pgBackRest repository whether it has a WAL segment. */
 public record WalArchive(ProgramRunner commands, BackrestFiles backrest) {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** The exit code of archive-get for a file that the repository does not have. */
     private static final int NOT_FOUND = 1;
@@ -33,7 +33,7 @@ public record WalArchive(ProgramRunner commands, BackrestFiles backrest) {
     }
 
     private boolean mayHave(String segment, ClusterName stanza, ServerSettings settings) throws IOException {
-        var backups = settings.cluster().around().backups();
+        var backups = settings.cluster().sidecars().backups();
         if (backups.isEmpty()) {
             return false;
         }
@@ -41,14 +41,14 @@ public record WalArchive(ProgramRunner commands, BackrestFiles backrest) {
         try {
             var words = backrest.command(stanza, "--log-level-console=off", "archive-get", segment, copy.toString());
             var bucket = backups.get().isRemote(1) || backups.get().isRemote(2);
-            return switch (commands.run(words, PATIENCE)) {
-                case ProgramRunner.Ran.Exited exited ->
+            return switch (commands.run(words, TIMEOUT)) {
+                case ProgramRunner.Result.Exited exited ->
                     exited.succeeded()
                             || (bucket
                                     && exited.code() != NOT_FOUND
                                     && !exited.errors().contains(NO_STANZA));
-                case ProgramRunner.Ran.TimedOut _ -> bucket;
-                case ProgramRunner.Ran.NotStarted _ -> false;
+                case ProgramRunner.Result.TimedOut _ -> bucket;
+                case ProgramRunner.Result.NotStarted _ -> false;
             };
         } finally {
             Files.deleteIfExists(copy);

@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres.internal.server;
 
-import io.matriarch.agent.postgres.Certificate;
+import io.matriarch.agent.postgres.SelfSignedCertificate;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  *
  * @param sockets directory of the unix socket
  * @param passwordFile libpq's password file for the replication role
- * @param waitsFor synchronous_standby_names
+ * @param standbyNames synchronous_standby_names
  * @param parameters the declared parameters that the server accepts
  * @param archiveCommand empty if the cluster has no backups
  * @param delay the replay delay of a delayed standby
@@ -52,28 +52,28 @@ public record Configuration(
         Parameters parameters,
         Path sockets,
         Path passwordFile,
-        String waitsFor,
+        String standbyNames,
         Optional<String> archiveCommand,
         Optional<Duration> delay,
-        Optional<Certificate.Pair> certificate,
+        Optional<SelfSignedCertificate.Pair> certificate,
         Optional<String> restoreCommand,
         Optional<SortedMap<String, String>> inherited,
         boolean poolerRenamesStatements) {
 
     /** No commit waits for a standby. */
-    public static final String NOBODY = "";
+    public static final String NO_STANDBYS = "";
 
     /**
      * Blocks every commit, because no standby has this name. A standby gets this value so that after a promotion it
      * acknowledges nothing until its synchronous standbys are set. It is set early because the checkpointer has to have
      * read it by then.
      */
-    public static final String FOR_EVER = "ANY 1 (\"nobody\")";
+    public static final String BLOCK_ALL_COMMITS = "ANY 1 (\"nobody\")";
 
     /** synchronous_standby_names for these standbys in this epoch. */
-    public static String waitingFor(Epoch epoch, StandbySet standbys) {
+    public static String standbyNamesFor(Epoch epoch, StandbySet standbys) {
         return standbys.isEmpty()
-                ? NOBODY
+                ? NO_STANDBYS
                 : standbys.standbys().stream()
                         .map(id -> '"' + StandbyName.of(id, Optional.of(epoch)) + '"')
                         .collect(Collectors.joining(", ", "ANY " + standbys.acknowledgements() + " (", ")"));
@@ -91,13 +91,13 @@ public record Configuration(
 
     private static final String UPSTREAM_MARK = "# standby of ";
     private static final String AS_PRIMARY = " primary";
-    private static final String WAITS_FOR = "synchronous_standby_names = ";
+    private static final String STANDBY_NAMES_LINE = "synchronous_standby_names = ";
     /** The values of synchronous_commit with which an acknowledged commit is on a standby's disk. */
     private static final List<String> DURABLE = List.of("on", "remote_apply", "true", "yes", "1");
 
     private static final String DURABLE_MARK = "# synchronous_commit cannot be lowered.";
 
-    private static final int LEAST_SLOTS = 16;
+    private static final int MIN_SLOTS = 16;
 
     /** Each side of a member's stream pings after half of this, so a stall of 5 s on the other side ends no stream. */
     private static final String STREAM_TIMEOUT = "12s";
@@ -112,7 +112,7 @@ public record Configuration(
     }
 
     /** The declared parameters that are not ignored, by their names in lower case. */
-    public static SortedMap<String, String> takenOver(SortedMap<String, String> declared) {
+    public static SortedMap<String, String> applicable(SortedMap<String, String> declared) {
         var taken = new TreeMap<String, String>();
         declared.forEach((name, value) -> {
             if (!FixedParameters.contains(name) && isSettingName(name)) {
@@ -138,18 +138,18 @@ public record Configuration(
         record PromotedAtStart() implements StartAs {}
 
         /**
-         * @param hurries whether clients may be waiting for it to stream. The first segment of the new primary's
+         * @param isUrgent whether clients may be waiting for it to stream. The first segment of the new primary's
          *     timeline is then not filled with zeros, which takes tens of milliseconds. This is only temporary, because
          *     without preallocation a full disk crashes the server
          */
-        record Standby(Upstream upstream, boolean hurries) implements StartAs {
+        record Standby(Upstream upstream, boolean isUrgent) implements StartAs {
             public Standby(Upstream upstream) {
                 this(upstream, false);
             }
         }
 
         /** A standby without an upstream, because it is about to be promoted. */
-        record StandbyOfNobody() implements StartAs {}
+        record DetachedStandby() implements StartAs {}
     }
 
     /** The upstream in a rendered postgresql.conf. */
@@ -183,28 +183,28 @@ public record Configuration(
     }
 
     /** synchronous_standby_names in a rendered postgresql.conf. */
-    public static String waitsForIn(String rendered) {
+    public static String standbyNamesIn(String rendered) {
         return rendered.lines()
-                .filter(line -> line.startsWith(WAITS_FOR))
-                .map(line -> line.substring(WAITS_FOR.length() + 1, line.length() - 1))
+                .filter(line -> line.startsWith(STANDBY_NAMES_LINE))
+                .map(line -> line.substring(STANDBY_NAMES_LINE.length() + 1, line.length() - 1))
                 .findFirst()
-                .orElse(NOBODY);
+                .orElse(NO_STANDBYS);
     }
 
     /** That postgresql.conf with another synchronous_standby_names. */
-    public static String withWaitsFor(String rendered, String waitsFor) {
-        return waitsForIn(rendered).equals(waitsFor)
+    public static String withStandbyNames(String rendered, String standbyNames) {
+        return standbyNamesIn(rendered).equals(standbyNames)
                 ? rendered
                 : rendered.lines()
-                                .filter(line -> !line.startsWith(WAITS_FOR))
+                                .filter(line -> !line.startsWith(STANDBY_NAMES_LINE))
                                 .collect(Collectors.joining("\n", "", "\n"))
-                        + WAITS_FOR + Quoting.setting(waitsFor) + "\n";
+                        + STANDBY_NAMES_LINE + Quoting.setting(standbyNames) + "\n";
     }
 
     /** Whether synchronous_commit has to stay on, by the postgresql.conf that was rendered. An earlier release wrote no mark. */
     public static boolean isDurableIn(String rendered) {
         return rendered.lines().anyMatch(DURABLE_MARK::equals)
-                || !waitsForIn(rendered).equals(NOBODY);
+                || !standbyNamesIn(rendered).equals(NO_STANDBYS);
     }
 
     /** Whether a rendered postgresql.conf has a replay delay. */
@@ -228,18 +228,18 @@ public record Configuration(
      */
     public SortedMap<String, String> held(StartAs role) {
         var held = new TreeMap<String, String>();
-        least(role).forEach((name, least) -> {
+        minimums(role).forEach((name, minimums) -> {
             var declared = parameters.values().getOrDefault(name, defaults().getOrDefault(name, "0"));
-            if (declared.matches("\\d{1,9}") && Integer.parseInt(declared) < least) {
-                held.put(name, least.toString());
+            if (declared.matches("\\d{1,9}") && Integer.parseInt(declared) < minimums) {
+                held.put(name, minimums.toString());
             }
         });
         return held;
     }
 
     /** The primary's values that a server needs in this role. */
-    public Map<String, Integer> least(StartAs role) {
-        return role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget ? Map.of() : parameters.least();
+    public Map<String, Integer> minimums(StartAs role) {
+        return role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget ? Map.of() : parameters.minimums();
     }
 
     /** The text of postgresql.conf. */
@@ -256,16 +256,16 @@ public record Configuration(
         }
         values.putAll(parameters.values());
         values.putAll(held(role));
-        values.putAll(decided());
+        values.putAll(managed());
         // A rollout waits until the mark is the declared one.
         values.put(MARK, parameters.mark() + (tls().isChanging(role) ? " pending" : ""));
-        if (role instanceof StartAs.StandbyOfNobody) {
+        if (role instanceof StartAs.DetachedStandby) {
             // An inherited one would go on fetching the old primary's WAL.
             values.remove("restore_command");
         }
         values.putAll(recovery(role));
         SynchronizedSlots.adjust(values, settings);
-        if (settings.cluster().rpoBytes() == 0 || !waitsFor.equals(NOBODY)) {
+        if (settings.cluster().rpoBytes() == 0 || !standbyNames.equals(NO_STANDBYS)) {
             lines.add(DURABLE_MARK);
             if (!DURABLE.contains(
                     values.getOrDefault("synchronous_commit", "on").toLowerCase(Locale.ROOT))) {
@@ -303,7 +303,7 @@ public record Configuration(
 
     /** The defaults, which declared parameters override. */
     private Map<String, String> defaults() {
-        var slots = Math.max(LEAST_SLOTS, 2 * settings.members().size() + 8);
+        var slots = Math.max(MIN_SLOTS, 2 * settings.members().size() + 8);
         var values = new TreeMap<String, String>();
         values.put("shared_buffers", "128MB");
         values.put("max_connections", "100");
@@ -341,14 +341,14 @@ public record Configuration(
             // Otherwise each job logs in at localhost, where nothing listens, and without a password.
             values.put("cron.use_background_workers", "on");
         }
-        values.putAll(parameters.usual());
+        values.putAll(parameters.hostDefaults());
         inherited.ifPresent(before -> {
             values.clear();
             values.putAll(before);
             values.putAll(tls().defaults());
         });
         settings.cluster()
-                .around()
+                .sidecars()
                 .backups()
                 .map(BackupSpec::archiveTimeout)
                 .filter(Duration::isPositive)
@@ -374,24 +374,24 @@ public record Configuration(
      */
     private boolean isEncryptionWanted() {
         return parameters.values().containsKey("ssl_cert_file")
-                || settings.cluster().inside().access().stream()
+                || settings.cluster().databaseSettings().access().stream()
                         .flatMap(access -> access.rules().stream())
                         .flatMap(rule -> rule.lines().stream())
                         .anyMatch(line -> line.type().equals("hostssl"));
     }
 
-    private Map<String, String> decided() {
+    private Map<String, String> managed() {
         var values = new TreeMap<String, String>();
         values.putAll(tls().mark());
-        SiteAdvert.of(settings)
+        SiteAdvertisement.of(settings)
                 .ifPresent(advert -> values.put(
-                        SiteAdvert.PARAMETER,
+                        SiteAdvertisement.PARAMETER,
                         advert.withTraits(settings, poolerRenamesStatements).text()));
         values.put("cluster_name", settings.instance().value());
         values.put(
                 "listen_addresses",
                 settings.cluster()
-                        .around()
+                        .sidecars()
                         .listenAddresses(
                                 settings.address(),
                                 settings.members().stream().map(Member::address).toList()));
@@ -403,7 +403,7 @@ public record Configuration(
         values.put(
                 "password_encryption",
                 settings.cluster().value(NamedSetting.PASSWORD_METHOD).orElseThrow());
-        values.put("synchronous_standby_names", waitsFor);
+        values.put("synchronous_standby_names", standbyNames);
 
         // The agent, not the postmaster, decides what follows a crash, because promoting a standby may be faster.
         values.put("restart_after_crash", "off");
@@ -418,14 +418,14 @@ public record Configuration(
     }
 
     /** An adopted server keeps what only a restart would change, and how it stores passwords. */
-    private void keep(SortedMap<String, String> before, Map<String, String> decided) {
-        decided.keySet().removeAll(List.of("wal_level", "wal_log_hints", "password_encryption"));
+    private void keep(SortedMap<String, String> before, Map<String, String> managed) {
+        managed.keySet().removeAll(List.of("wal_level", "wal_log_hints", "password_encryption"));
         // A clone has inherited none of these three.
         if (before.containsKey("unix_socket_directories")) {
-            decided.keySet().removeAll(List.of("cluster_name", "unix_socket_directories"));
-            var around = settings.cluster().around();
-            if (around.listen().isEmpty() && !around.answersThereItself()) {
-                decided.remove("listen_addresses");
+            managed.keySet().removeAll(List.of("cluster_name", "unix_socket_directories"));
+            var around = settings.cluster().sidecars();
+            if (around.listen().isEmpty() && !around.listensOnVirtualIp()) {
+                managed.remove("listen_addresses");
             }
         }
     }
@@ -440,7 +440,7 @@ public record Configuration(
                 values.put("wal_recycle", "off");
                 restoreCommand.ifPresent(command -> values.put("restore_command", command));
             }
-            case StartAs.StandbyOfNobody() -> beLate(values);
+            case StartAs.DetachedStandby() -> addDelay(values);
             // Recovery from an archive that has nothing ends where the local WAL ends, and on a new timeline.
             case StartAs.PromotedAtStart() -> values.put("restore_command", "/bin/false");
             case StartAs.Standby _
@@ -450,13 +450,13 @@ public record Configuration(
                 values.put(
                         "wal_retrieve_retry_interval",
                         parameters.values().getOrDefault("wal_retrieve_retry_interval", "5s"));
-                beLate(values);
+                addDelay(values);
             }
-            case StartAs.Standby(var upstream, var hurries) -> {
+            case StartAs.Standby(var upstream, var isUrgent) -> {
                 if (upstream.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE) {
                     restoreCommand.ifPresent(command -> values.put("restore_command", command));
                 }
-                if (hurries) {
+                if (isUrgent) {
                     values.put("wal_init_zero", "off");
                 }
                 values.put(
@@ -482,14 +482,14 @@ public record Configuration(
                             .value(NamedSetting.UPSTREAM_SLOT)
                             .ifPresent(slot -> values.put("primary_slot_name", slot));
                 }
-                beLate(values);
+                addDelay(values);
             }
         }
         return values;
     }
 
     /** A delayed standby sends no feedback, which would make its primary keep dead rows for as long as the delay. */
-    private void beLate(Map<String, String> values) {
+    private void addDelay(Map<String, String> values) {
         delay.ifPresent(late -> {
             values.put(DELAY, late.toMillis() + "ms");
             values.put("hot_standby_feedback", "off");
@@ -522,7 +522,7 @@ public record Configuration(
         values.add("port=" + upstream.port());
         values.add("user="
                 + Quoting.connectionValue(
-                        settings.cluster().inside().replicationRole().value()));
+                        settings.cluster().databaseSettings().replicationRole().value()));
         values.add("passfile=" + Quoting.connectionValue(passwordFile.toString()));
         values.add("application_name=" + Quoting.connectionValue(name));
         values.add("connect_timeout=3 keepalives=1 keepalives_idle=3 keepalives_interval=2 keepalives_count=3");

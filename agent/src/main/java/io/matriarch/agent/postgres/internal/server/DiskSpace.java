@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres.internal.server;
 
-import io.matriarch.protocol.agent.Supplies.Disk;
+import io.matriarch.protocol.agent.ResourceHeadroom.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

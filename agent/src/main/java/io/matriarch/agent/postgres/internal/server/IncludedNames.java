@@ -13,13 +13,13 @@ final class IncludedNames {
     private static final Pattern TOKEN = Pattern.compile("#.*|(?:\"[^\"\\n]*\"|[^\\s\",#])+");
 
     /** As in PostgreSQL. */
-    private static final int MOST_LEVELS = 10;
+    private static final int MAX_LEVELS = 10;
 
     private IncludedNames() {}
 
     /** A file that is missing or empty stays a reference, which PostgreSQL then judges. */
     static String inlined(String text, Path file) throws IOException {
-        return inlined(text, file, MOST_LEVELS);
+        return inlined(text, file, MAX_LEVELS);
     }
 
     private static String inlined(String text, Path file, int levels) throws IOException {

@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
  * its own in {@code <instance>/adopted}; one that is added later gets a copy with its data directory.
  *
  * @param parameters by name, without those that replication and failover depend on
- * @param hostBased the text of pg_hba.conf
- * @param identities the text of pg_ident.conf
+ * @param hbaText the text of pg_hba.conf
+ * @param identText the text of pg_ident.conf
  */
-public record InheritedConfiguration(SortedMap<String, String> parameters, String hostBased, String identities) {
+public record InheritedConfiguration(SortedMap<String, String> parameters, String hbaText, String identText) {
 
     public static final String SETTINGS = "settings.conf";
     public static final String HBA = "pg_hba.conf";
@@ -97,17 +97,17 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
 
     /** @param hbaFile where the adopted server has its rules */
     public InheritedConfiguration withIncludedNames(Path hbaFile) throws IOException {
-        return new InheritedConfiguration(parameters, IncludedNames.inlined(hostBased, hbaFile), identities);
+        return new InheritedConfiguration(parameters, IncludedNames.inlined(hbaText, hbaFile), identText);
     }
 
     /** Stores a copy in the data directory for clones, without this host's addresses and paths. */
     public void copyInto(Path data, ServerFiles files) throws IOException {
         var directory = data.resolve(IN_DATA_DIRECTORY);
         var shared = new TreeMap<>(parameters);
-        shared.keySet().removeIf(FixedParameters::isOfTheInstance);
+        shared.keySet().removeIf(FixedParameters::isForbidden);
         files.directory(directory);
-        files.write(directory.resolve(HBA), hostBased);
-        files.write(directory.resolve(IDENT), identities);
+        files.write(directory.resolve(HBA), hbaText);
+        files.write(directory.resolve(IDENT), identText);
         files.write(directory.resolve(SETTINGS), lines(shared));
     }
 }

@@ -86,7 +86,7 @@ public final class InstalledVersion {
     }
 
     private static Optional<ServerVersion> ask(ProgramRunner commands, Path program) {
-        return commands.run(List.of(program.toString(), "--version"), TIMEOUT) instanceof ProgramRunner.Ran.Exited exited
+        return commands.run(List.of(program.toString(), "--version"), TIMEOUT) instanceof ProgramRunner.Result.Exited exited
                 ? parse(exited.output())
                 : Optional.empty();
     }

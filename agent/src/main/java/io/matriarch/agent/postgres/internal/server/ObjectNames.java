@@ -11,15 +11,15 @@ import java.util.regex.Pattern;
 /** Reads the names of users' objects from the catalog, for messages to an operator. */
 public final class ObjectNames {
 
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
     private ObjectNames() {}
 
     /** The timeouts end the statement in the server too, and stay set in that session. */
-    public static <T> Sql.Answer<T> ask(Sql session, Sql.Question<T> question) {
-        return session.ask(ANSWER, connection -> {
-            Sql.values(connection, "SET lock_timeout = '1s'; SET statement_timeout = " + ANSWER.toMillis());
+    public static <T> Sql.Answer<T> ask(Sql session, Sql.Query<T> question) {
+        return session.ask(QUERY_TIMEOUT, connection -> {
+            Sql.values(connection, "SET lock_timeout = '1s'; SET statement_timeout = " + QUERY_TIMEOUT.toMillis());
             return question.on(connection);
         });
     }

@@ -15,7 +15,7 @@ public record PoolerVersion(int major, int minor) {
     public static Optional<PoolerVersion> installed(ProgramRunner commands) {
         return ProgramPath.find("pgbouncer")
                 .map(program -> commands.run(List.of(program.toString(), "--version"), TIMEOUT))
-                .flatMap(ran -> ran instanceof ProgramRunner.Ran.Exited exited ? parse(exited.output()) : Optional.empty());
+                .flatMap(ran -> ran instanceof ProgramRunner.Result.Exited exited ? parse(exited.output()) : Optional.empty());
     }
 
     /** Reads the output of {@code --version} or {@code SHOW VERSION}. */

@@ -27,10 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class Postmaster {
 
     private static final Logger LOG = LoggerFactory.getLogger(Postmaster.class);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
-    private static final Duration BETWEEN_LOOKS_AT_START = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration START_POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration START_CHECK = Duration.ofSeconds(30);
-    private static final Duration KILL_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
     private static final int QUOTED_LOG_BYTES = 4_096;
 
     private final OsAccount account;
@@ -94,15 +94,15 @@ public final class Postmaster {
             return new Outcome.Failed("processes are still running in the data directory: " + left);
         }
         try {
-            forgetPredecessor();
+            deleteLockFile();
             var logBefore = Files.exists(log) ? Files.size(log) : 0;
-            var process = succeed(programs, inEnglish);
+            var process = launchAsCurrent(programs, inEnglish);
             watch(process);
             if (fences.get() != fencesBefore) {
                 kill();
                 return new Outcome.Failed("PostgreSQL was fenced during startup");
             }
-            return waiting.until(waiting.deadline(START_CHECK), BETWEEN_LOOKS_AT_START, () -> hasTakenHold(process))
+            return waiting.until(waiting.deadline(START_CHECK), START_POLL_INTERVAL, () -> hasStartedOrExited(process))
                             && process.isAlive()
                     ? new Outcome.Done()
                     : failedStart(process, logBefore);
@@ -115,18 +115,18 @@ public final class Postmaster {
      * Deletes the lock file of a dead postmaster. PostgreSQL does so too, but not if its process ID was reused, nor
      * while the dead process is a zombie. The caller has checked that no process is left.
      */
-    private void forgetPredecessor() throws IOException {
+    private void deleteLockFile() throws IOException {
         Files.deleteIfExists(data.resolve("postmaster.pid"));
     }
 
     /** The same before a single-user server, unless a process is left. */
-    public void forgetDeadPredecessor() throws IOException {
+    public void deleteStaleLockFile() throws IOException {
         if (processes.all().isEmpty()) {
-            forgetPredecessor();
+            deleteLockFile();
         }
     }
 
-    private Process succeed(Programs programs, boolean inEnglish) throws IOException {
+    private Process launchAsCurrent(Programs programs, boolean inEnglish) throws IOException {
         synchronized (exitListeners) {
             var process = launch(programs, inEnglish);
             child = process;
@@ -153,8 +153,8 @@ public final class Postmaster {
         return builder.start();
     }
 
-    private boolean hasTakenHold(Process process) {
-        return !process.isAlive() || processes.hasSettled(process.pid());
+    private boolean hasStartedOrExited(Process process) {
+        return !process.isAlive() || processes.hasBoundSockets(process.pid());
     }
 
     private Outcome failedStart(Process process, long logBefore) {
@@ -182,7 +182,7 @@ public final class Postmaster {
             child = null;
             main = other;
             LOG.info("adopted the running PostgreSQL, process {}", other.pid());
-            ProcessExit.watch(other, waiting, BETWEEN_LOOKS, () -> ended(other.pid()));
+            ProcessExit.watch(other, waiting, POLL_INTERVAL, () -> ended(other.pid()));
         });
         return found.isPresent();
     }
@@ -226,12 +226,12 @@ public final class Postmaster {
     /** Kills all its processes, also during a start in another thread. Done once its port can be used again. */
     public Outcome kill() {
         fences.incrementAndGet();
-        var deadline = waiting.deadline(KILL_PATIENCE);
+        var deadline = waiting.deadline(KILL_TIMEOUT);
         var current = child;
         if (current != null && !processes.postmaster().equals(Optional.of(current.pid()))) {
             current.destroyForcibly();
         }
-        return processes.killAll(KILL_PATIENCE) && awaitExit(deadline)
+        return processes.killAll(KILL_TIMEOUT) && awaitExit(deadline)
                 ? new Outcome.Done()
                 : new Outcome.TimedOut("still alive after SIGKILL: " + processes.all());
     }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public final class ProgramRunner {
 
     /** Output that grows with age or size is {@linkplain #stream streamed} instead. */
-    private static final int MOST_OUTPUT = 4 << 20;
+    private static final int MAX_OUTPUT = 4 << 20;
 
     /** What is left in the pipe of a program that has ended is read within this time. */
     private static final Duration LAST_OUTPUT = Duration.ofSeconds(30);
@@ -30,7 +30,7 @@ public final class ProgramRunner {
     private static final int SHORT_OUTPUT = 256 << 10;
 
     /** The end of standard error is kept, because the error is there. */
-    private static final int MOST_ERRORS = 32 << 10;
+    private static final int MAX_ERRORS = 32 << 10;
 
     private static final int NOT_FOUND = 127;
     private static final int IDLE_SAMPLES = 10;
@@ -42,7 +42,7 @@ public final class ProgramRunner {
     private final int mostOutput;
 
     public ProgramRunner(OsAccount account, Path workingDirectory) {
-        this(account, workingDirectory, MOST_OUTPUT);
+        this(account, workingDirectory, MAX_OUTPUT);
     }
 
     private ProgramRunner(OsAccount account, Path workingDirectory, int mostOutput) {
@@ -52,19 +52,19 @@ public final class ProgramRunner {
     }
 
     /** How a program ended. */
-    public sealed interface Ran {
+    public sealed interface Result {
         /** It has exited by itself. */
-        record Exited(int code, String output, String errors) implements Ran {
+        record Exited(int code, String output, String errors) implements Result {
             public boolean succeeded() {
                 return code == 0;
             }
         }
 
         /** It was killed at its timeout. */
-        record TimedOut(String program) implements Ran {}
+        record TimedOut(String program) implements Result {}
 
         /** It could not be started. */
-        record NotStarted(String why) implements Ran {}
+        record NotStarted(String why) implements Result {}
     }
 
     /** Removes the agent's PG variables from a program's environment, and sets English messages. */
@@ -80,26 +80,26 @@ public final class ProgramRunner {
     }
 
     /** Runs it, and kills it after {@code timeout}. */
-    public Ran run(List<String> words, Duration patience) {
-        return run(words, Map.of(), patience, line -> {});
+    public Result run(List<String> words, Duration timeout) {
+        return run(words, Map.of(), timeout, line -> {});
     }
 
     /** Runs it. {@code errorLine} receives each line of its standard error, on another thread. */
-    public Ran run(List<String> words, Map<String, String> environment, Duration patience, Consumer<String> errorLine) {
-        return run(words, environment, NO_INPUT, within(patience), errorLine);
+    public Result run(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> errorLine) {
+        return run(words, environment, NO_INPUT, within(timeout), errorLine);
     }
 
     /** Runs it for as long as it takes, and kills it when neither it nor a child has used a processor or a disk for {@code idle}. */
-    public Ran runWhileActive(List<String> words, Duration idle, Consumer<String> errorLine) {
+    public Result runWhileActive(List<String> words, Duration idle, Consumer<String> errorLine) {
         return run(words, Map.of(), NO_INPUT, process -> awaitWhileActive(process, idle), errorLine);
     }
 
-    public Ran runWhileActive(
+    public Result runWhileActive(
             List<String> words, Map<String, String> environment, Duration idle, Consumer<String> errorLine) {
         return run(words, environment, NO_INPUT, process -> awaitWhileActive(process, idle), errorLine);
     }
 
-    public Ran runWhileActive(List<String> words, Path input, Duration idle) {
+    public Result runWhileActive(List<String> words, Path input, Duration idle) {
         return run(words, Map.of(), input, process -> awaitWhileActive(process, idle), _ -> {});
     }
 
@@ -114,7 +114,7 @@ public final class ProgramRunner {
      *
      * @throws IOException if the program has succeeded, and {@code reader} has not
      */
-    public Ran stream(
+    public Result stream(
             List<String> words,
             Map<String, String> environment,
             Duration idle,
@@ -132,12 +132,12 @@ public final class ProgramRunner {
                     }
                     read(output, 1, _ -> {});
                 });
-        if (ran instanceof Ran.Exited exited) {
+        if (ran instanceof Result.Exited exited) {
             try {
                 read.get(LAST_OUTPUT.toSeconds(), TimeUnit.SECONDS);
             } catch (InterruptedException cancelled) {
                 Thread.currentThread().interrupt();
-                return new Ran.TimedOut(words.getFirst());
+                return new Result.TimedOut(words.getFirst());
             } catch (ExecutionException | TimeoutException e) {
                 if (exited.succeeded()) {
                     throw new IOException(
@@ -156,8 +156,8 @@ public final class ProgramRunner {
         boolean untilExit(Process process) throws InterruptedException;
     }
 
-    private static Wait within(Duration patience) {
-        return process -> process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS);
+    private static Wait within(Duration timeout) {
+        return process -> process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static boolean awaitWhileActive(Process process, Duration idle) throws InterruptedException {
@@ -181,12 +181,12 @@ public final class ProgramRunner {
         return true;
     }
 
-    private Ran run(
+    private Result run(
             List<String> words, Map<String, String> environment, Path input, Wait wait, Consumer<String> errorLine) {
         return run(words, environment, input, wait, errorLine, (stream, kept) -> read(stream, mostOutput, kept::add));
     }
 
-    private Ran run(
+    private Result run(
             List<String> words,
             Map<String, String> environment,
             Path input,
@@ -198,20 +198,20 @@ public final class ProgramRunner {
         try {
             process = prepared(words, environment, input).start();
         } catch (IOException e) {
-            return new Ran.NotStarted(program + ": " + e.getMessage());
+            return new Result.NotStarted(program + ": " + e.getMessage());
         }
         var output = new Tail(mostOutput);
-        var errors = new Tail(MOST_ERRORS);
+        var errors = new Tail(MAX_ERRORS);
         var readers = List.of(
                 Thread.startVirtualThread(() -> outputReader.accept(process.getInputStream(), output)),
-                Thread.startVirtualThread(() -> read(process.getErrorStream(), MOST_ERRORS, line -> {
+                Thread.startVirtualThread(() -> read(process.getErrorStream(), MAX_ERRORS, line -> {
                     errors.add(line);
                     errorLine.accept(line);
                 })));
         try {
             if (!wait.untilExit(process)) {
                 destroy(process);
-                return new Ran.TimedOut(program);
+                return new Result.TimedOut(program);
             }
             for (var reader : readers) {
                 reader.join(Duration.ofSeconds(1));
@@ -219,13 +219,13 @@ public final class ProgramRunner {
             // The programs that set priority and account start in any case, and exit with this.
             if (process.exitValue() == NOT_FOUND
                     && ProgramPath.find(words.getFirst()).isEmpty()) {
-                return new Ran.NotStarted(program + " is not installed");
+                return new Result.NotStarted(program + " is not installed");
             }
-            return new Ran.Exited(process.exitValue(), output.text(), errors.text());
+            return new Result.Exited(process.exitValue(), output.text(), errors.text());
         } catch (InterruptedException e) {
             destroy(process);
             Thread.currentThread().interrupt();
-            return new Ran.TimedOut(program);
+            return new Result.TimedOut(program);
         }
     }
 

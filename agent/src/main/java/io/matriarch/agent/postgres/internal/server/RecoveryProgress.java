@@ -46,7 +46,7 @@ public final class RecoveryProgress {
     private boolean isWorking() {
         return postmaster
                 .running()
-                .flatMap(processes::recovery)
+                .flatMap(processes::startupProcess)
                 .filter(startup -> !waiting.until(
                         waiting.deadline(SAMPLING),
                         BETWEEN_SAMPLES,

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public record ReplayBlockers(Sql sql, Waiting waiting) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBlockers.class);
-    private static final Duration ANSWER = Duration.ofMillis(500);
+    private static final Duration QUERY_TIMEOUT = Duration.ofMillis(500);
 
     /** One conflict is often followed by the next. */
     private static final Duration FOLLOW_UP = Duration.ofMillis(300);
@@ -65,7 +65,7 @@ public record ReplayBlockers(Sql sql, Waiting waiting) {
 
     /** Terminates the sessions that block the replay now, if any does. */
     public void terminate(String reason) {
-        sql.ask(ANSWER, connection -> {
+        sql.ask(QUERY_TIMEOUT, connection -> {
             try (var statement = connection.createStatement();
                     var rows = statement.executeQuery(TERMINATE)) {
                 while (rows.next()) {
@@ -82,8 +82,8 @@ public record ReplayBlockers(Sql sql, Waiting waiting) {
         });
     }
 
-    private boolean isTrue(Sql.Question<Boolean> question) {
-        return sql.ask(ANSWER, question).toOptional().orElse(false);
+    private boolean isTrue(Sql.Query<Boolean> question) {
+        return sql.ask(QUERY_TIMEOUT, question).toOptional().orElse(false);
     }
 
     private static boolean hasRow(Connection connection, String query) throws SQLException {

@@ -87,14 +87,14 @@ public final class ReplicationLogin {
     /** Empties the file, so that even a WAL receiver that is starting cannot log in. */
     public synchronized void emptyFile() throws IOException {
         isDetached = true;
-        files.configure(file, "");
+        files.updateWithoutSync(file, "");
     }
 
     private void write(ServerSettings settings) throws IOException {
         gate = gate.in(settings.cluster());
-        var text = Configuration.passwordFileText(settings.cluster().inside().replicationRole(), password(settings));
-        files.configure(file, gate.isOpen() && !isDetached && (gate.guards() || !foundEmpty) ? text : "");
-        files.configure(Configuration.passwordFileOfPrograms(file), text);
+        var text = Configuration.passwordFileText(settings.cluster().databaseSettings().replicationRole(), password(settings));
+        files.updateWithoutSync(file, gate.isOpen() && !isDetached && (gate.guards() || !foundEmpty) ? text : "");
+        files.updateWithoutSync(Configuration.passwordFileOfPrograms(file), text);
     }
 
     private void rewrite(ServerSettings settings) {

@@ -92,7 +92,7 @@ public final class ServerFiles {
      * Replaces a file atomically unless it has that text already, without fsync. For files that are rewritten before
      * every start, and so need not survive a power loss.
      */
-    public void configure(Path file, String text) throws IOException {
+    public void updateWithoutSync(Path file, String text) throws IOException {
         if (!holds(file, text)) {
             Files.move(fresh(file, text), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Finds and ends the {@link Processes} of one data directory. */
 public final class ServerProcesses {
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     /** The line of postmaster.pid that has the server's status. */
     private static final int STATUS_LINE = 8;
@@ -49,7 +49,7 @@ public final class ServerProcesses {
     }
 
     /** The startup process, which replays WAL on a standby or after a crash. */
-    public Optional<Long> recovery(long postmaster) {
+    public Optional<Long> startupProcess(long postmaster) {
         return childrenOf(postmaster).stream()
                 .map(Processes.Stat::pid)
                 .filter(child -> title(child).contains(": startup"))
@@ -61,7 +61,7 @@ public final class ServerProcesses {
      * cannot log in. The kernel's list of children is fast, but may omit one while another exits, so all processes are
      * scanned to confirm.
      */
-    public boolean haveNoReceiver(long postmaster) {
+    public boolean stopReceivers(long postmaster) {
         return endReceivers(childrenOf(postmaster)) && endReceivers(all());
     }
 
@@ -83,7 +83,7 @@ public final class ServerProcesses {
      * Whether that postmaster has its shared memory and its sockets. Before that it may still exit because its port is
      * in use. PostgreSQL then writes its status as the eighth line of postmaster.pid.
      */
-    boolean hasSettled(long postmaster) {
+    boolean hasBoundSockets(long postmaster) {
         return lockFile()
                 .filter(lines -> lines.size() >= STATUS_LINE
                         && !lines.get(STATUS_LINE - 1).isBlank())
@@ -122,8 +122,8 @@ public final class ServerProcesses {
      * Kills all processes, including stopped ones, and returns whether none was left in time. An exiting process loses
      * its working directory just before it is gone and is then not found, so the caller also waits for its postmaster.
      */
-    public boolean killAll(Duration patience) {
-        return waiting.until(waiting.deadline(patience), BETWEEN_LOOKS, () -> {
+    public boolean killAll(Duration timeout) {
+        return waiting.until(waiting.deadline(timeout), POLL_INTERVAL, () -> {
             // The postmaster is stopped, because it would start others. It dies last, because its death ends every wait
             // for standbys.
             var postmaster = postmaster();

@@ -50,8 +50,8 @@ public record ServerTls(ServerSettings settings, Path secrets) {
     public void write(ServerFiles files) throws IOException {
         if (settings.tls().isPresent()) {
             var tls = settings.tls().get();
-            files.configure(roots(), tls.trustedPem());
-            files.configure(
+            files.updateWithoutSync(roots(), tls.trustedPem());
+            files.updateWithoutSync(
                     identity(),
                     tls.certificate().chainPem() + tls.certificate().keyPem().value());
         }

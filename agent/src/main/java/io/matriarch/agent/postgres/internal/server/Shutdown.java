@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Stops a server: by a fast shutdown, then an immediate one, then SIGKILL.
  *
  * <p>A fast shutdown writes its checkpoint and then waits without a limit until every standby has received all WAL. So
- * once the checkpoint is on disk and one standby has everything, the others get {@link #LAGGARD_GRACE}. Their WAL
+ * once the checkpoint is on disk and one standby has everything, the others get {@link #LAGGING_STANDBY_GRACE}. Their WAL
  * senders then get SIGTERM: the shutdown stays clean, and they fetch the rest from the next primary.
  *
  * <p>When the checkpoint is on disk and no process writes, sends or archives any more, the postmaster only has to free
@@ -29,13 +29,13 @@ import org.slf4j.LoggerFactory;
 public final class Shutdown {
 
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
-    private static final Duration LAGGARD_GRACE = Duration.ofSeconds(1);
+    private static final Duration LAGGING_STANDBY_GRACE = Duration.ofSeconds(1);
     private static final Duration ARCHIVE_GRACE = Duration.ofSeconds(2);
     private static final Duration RESTARTPOINT_GRACE = Duration.ofMinutes(5);
     private static final Duration LAST_MOMENT = Duration.ofMillis(500);
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(100);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(2);
-    private static final Duration IMMEDIATE_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+    private static final Duration IMMEDIATE_TIMEOUT = Duration.ofSeconds(2);
 
     /** The checkpointer ends once it has written the checkpoint and the statistics. */
     private static final List<String> LAST_TO_WORK = List.of(": checkpointer", ": walsender ", ": archiver");
@@ -58,11 +58,11 @@ public final class Shutdown {
      * @param awaitsLinking while it holds, a standby gets {@link #RESTARTPOINT_GRACE} beyond {@code timeout} to flush its buffers
      */
     public Outcome within(
-            Duration patience, boolean successorWaits, boolean hasSuccessorToArchive, BooleanSupplier awaitsLinking) {
+            Duration timeout, boolean successorWaits, boolean hasSuccessorToArchive, BooleanSupplier awaitsLinking) {
         if (postmaster.running().isEmpty()) {
             return postmaster.kill();
         }
-        var deadline = waiting.deadline(patience);
+        var deadline = waiting.deadline(timeout);
         var sendersBefore = senders().size();
         // The postmaster may have been left stopped (SIGSTOP).
         postmaster.signal(Signal.CONT);
@@ -73,16 +73,16 @@ public final class Shutdown {
         while (!deadline.hasPassed()) {
             var nextCheck = waiting.deadline(min(BETWEEN_CHECKS, deadline.leftOrAtLeast(Duration.ZERO)));
             if (waiting.until(
-                    nextCheck, BETWEEN_LOOKS, () -> postmaster.running().isEmpty() || isOver())) {
+                    nextCheck, POLL_INTERVAL, () -> postmaster.running().isEmpty() || isOver())) {
                 if (!successorWaits) {
-                    postmaster.awaitExit(waiting.deadline(IMMEDIATE_PATIENCE));
+                    postmaster.awaitExit(waiting.deadline(IMMEDIATE_TIMEOUT));
                 }
                 return postmaster.kill();
             }
             var left = senders();
             if (!anyFinished && left.size() < sendersBefore) {
                 anyFinished = true;
-                someFinishedAt = waiting.deadline(LAGGARD_GRACE);
+                someFinishedAt = waiting.deadline(LAGGING_STANDBY_GRACE);
             }
             if (!left.isEmpty()
                     && (someFinishedAt.hasPassed() || isLastMoment(deadline))
@@ -112,22 +112,22 @@ public final class Shutdown {
                 return immediately();
             }
         }
-        LOG.warn("the fast shutdown took more than {}: shutting down immediately", Durations.text(patience));
+        LOG.warn("the fast shutdown took more than {}: shutting down immediately", Durations.text(timeout));
         return immediately();
     }
 
     private Outcome immediately() {
         postmaster.signal(Signal.QUIT);
-        postmaster.awaitExit(waiting.deadline(IMMEDIATE_PATIENCE));
+        postmaster.awaitExit(waiting.deadline(IMMEDIATE_TIMEOUT));
         return postmaster.kill();
     }
 
     /** The kernel's list of children may omit one while another exits, so all processes are scanned to confirm. */
     private boolean isOver() {
-        return cleanOnDisk.getAsBoolean() && doNothing(children()) && doNothing(processes.all());
+        return cleanOnDisk.getAsBoolean() && areIdle(children()) && areIdle(processes.all());
     }
 
-    private static boolean doNothing(List<Processes.Stat> some) {
+    private static boolean areIdle(List<Processes.Stat> some) {
         return some.stream()
                 .map(process -> ServerProcesses.title(process.pid()))
                 .noneMatch(title -> LAST_TO_WORK.stream().anyMatch(title::contains));

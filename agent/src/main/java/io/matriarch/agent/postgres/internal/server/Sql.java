@@ -148,7 +148,7 @@ public final class Sql implements AutoCloseable {
                     member.address(),
                     member.port(),
                     Configuration.SUPERUSER,
-                    settings.cluster().inside().replicationRole().value(),
+                    settings.cluster().databaseSettings().replicationRole().value(),
                     settings.replicationPassword(),
                     Optional.empty(),
                     AgentSession.OPTIONS + SuperuserSession.CATALOG_ONLY + SuperuserSession.ENDS_WITH_CLIENT,
@@ -231,14 +231,14 @@ public final class Sql implements AutoCloseable {
 
     /** Work on a connection. */
     @FunctionalInterface
-    public interface Question<T> {
+    public interface Query<T> {
         T on(Connection connection) throws SQLException;
     }
 
-    public <T> Answer<T> ask(Duration patience, Question<T> question) {
-        var deadline = Deadline.in(patience, ticker);
+    public <T> Answer<T> ask(Duration timeout, Query<T> query) {
+        var deadline = Deadline.in(timeout, ticker);
         try {
-            if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 return new Answer.TimedOut<>();
             }
         } catch (InterruptedException e) {
@@ -246,18 +246,18 @@ public final class Sql implements AutoCloseable {
             return new Answer.TimedOut<>();
         }
         try {
-            return answered(deadline, question);
+            return answered(deadline, query);
         } finally {
             if (inFallback) {
-                forget();
+                abortConnection();
             }
             lock.unlock();
         }
     }
 
     /** The first column of what a statement returns, without nulls. */
-    public List<String> values(Duration patience, String text) throws IOException {
-        return ask(patience, connection -> values(connection, text)).orThrow();
+    public List<String> values(Duration timeout, String text) throws IOException {
+        return ask(timeout, connection -> values(connection, text)).orThrow();
     }
 
     public static List<String> values(Connection connection, String text) throws SQLException {
@@ -273,23 +273,23 @@ public final class Sql implements AutoCloseable {
         return values;
     }
 
-    private <T> Answer<T> answered(Deadline deadline, Question<T> question) {
+    private <T> Answer<T> answered(Deadline deadline, Query<T> query) {
         try {
             var open = opened(deadline);
             var millis = Math.max(1, deadline.left().toMillis());
             open.setNetworkTimeout(Runnable::run, (int) Math.min(Integer.MAX_VALUE, millis));
-            return new Answer.Value<>(question.on(open));
+            return new Answer.Value<>(query.on(open));
         } catch (SQLException e) {
             var answer = Sql.<T>translated(e);
             if (!(answer instanceof Answer.Rejected<T>(var state, var why)) || state.startsWith("57P")) {
-                forget();
+                abortConnection();
             }
             return answer;
         } catch (TimeoutException e) {
             return new Answer.TimedOut<>();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            forget();
+            abortConnection();
             return new Answer.TimedOut<>();
         }
     }
@@ -470,17 +470,17 @@ public final class Sql implements AutoCloseable {
     }
 
     /** Waits for a running query and closes the connection, as before another server is started. */
-    public void hangUp() {
+    public void disconnect() {
         lock.lock();
         try {
-            forget();
+            abortConnection();
         } finally {
             lock.unlock();
         }
     }
 
     /** Closes the connection at once. The next query opens another. */
-    public void forget() {
+    public void abortConnection() {
         var kept = connection;
         connection = null;
         if (kept != null) {
@@ -502,7 +502,7 @@ public final class Sql implements AutoCloseable {
         if (pending != null) {
             var _ = pending.thenAccept(Sql::abort);
         }
-        forget();
+        abortConnection();
     }
 
     public static boolean acceptsWrites(Connection connection) throws SQLException {

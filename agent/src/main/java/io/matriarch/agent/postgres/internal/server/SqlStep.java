@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres.internal.server;
 
-import io.matriarch.protocol.agent.ContentsReport.Shortfall;
+import io.matriarch.protocol.agent.DatabaseObjectsReport.Shortfall;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public record SqlStep(String object, String statement) {
                         ? "a statement in database %s timed out waiting for a lock that another transaction holds; see pg_locks"
                                 .formatted(connection.getCatalog())
                         : Sql.firstLine(e);
-                failures.add(Shortfall.of(step.object(), why, step.wantsSoftware(e)));
+                failures.add(Shortfall.of(step.object(), why, step.needsInstallation(e)));
             }
         }
         return failures;
@@ -68,7 +68,7 @@ public record SqlStep(String object, String statement) {
     }
 
     /** For other statements the same codes mean errors that no installation would fix. */
-    private boolean wantsSoftware(SQLException refusal) {
+    private boolean needsInstallation(SQLException refusal) {
         return (createsExtension() || statement.contains(TOO_OLD))
                 && NOT_INSTALLED.contains(String.valueOf(refusal.getSQLState()));
     }

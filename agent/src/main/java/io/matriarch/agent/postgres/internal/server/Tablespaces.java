@@ -39,7 +39,7 @@ public final class Tablespaces {
     }
 
     /** Where the data directory {@code other}, which is not the one in use, holds the files of that location. */
-    public Path holding(Path location, Path other) throws IOException {
+    public Path leaseState(Path location, Path other) throws IOException {
         var name = HOLDING + other.getFileName();
         return files.mayRename(location)
                 ? location.resolveSibling(location.getFileName() + name)
@@ -82,10 +82,10 @@ public final class Tablespaces {
     public void detach(Path other) throws IOException {
         for (var link : links(other).entrySet()) {
             if (locationOf(link.getValue()).isEmpty() && Files.isDirectory(link.getValue())) {
-                var holding = holding(link.getValue(), other);
-                files.directory(holding);
-                move(link.getValue(), holding, other);
-                files.link(link.getKey(), holding);
+                var leaseState = leaseState(link.getValue(), other);
+                files.directory(leaseState);
+                move(link.getValue(), leaseState, other);
+                files.link(link.getKey(), leaseState);
             }
         }
     }
@@ -98,10 +98,10 @@ public final class Tablespaces {
         for (var link : links(data).entrySet()) {
             var location = link.getValue();
             if (location.isAbsolute() && Files.isDirectory(location) && hasHoldings(location)) {
-                var holding = location.resolve(NOT_COPIED + HOLDING + data.getFileName());
-                files.directory(holding);
-                files.link(link.getKey(), holding);
-                move(location, holding, data);
+                var leaseState = location.resolve(NOT_COPIED + HOLDING + data.getFileName());
+                files.directory(leaseState);
+                files.link(link.getKey(), leaseState);
+                move(location, leaseState, data);
             }
         }
     }
@@ -174,16 +174,16 @@ public final class Tablespaces {
     }
 
     /** Empty unless it is a holding directory. */
-    private static Optional<Path> locationOf(Path holding) {
-        var name = holding.getFileName().toString();
+    private static Optional<Path> locationOf(Path leaseState) {
+        var name = leaseState.getFileName().toString();
         var at = name.indexOf(HOLDING);
         if (at < 0) {
             return Optional.empty();
         }
         return Optional.of(
                 at == 0 || name.startsWith(NOT_COPIED + HOLDING)
-                        ? Objects.requireNonNull(holding.getParent())
-                        : holding.resolveSibling(name.substring(0, at)));
+                        ? Objects.requireNonNull(leaseState.getParent())
+                        : leaseState.resolveSibling(name.substring(0, at)));
     }
 
     /** An unfinished copy may not say its version yet; it has written to holding directories only. */

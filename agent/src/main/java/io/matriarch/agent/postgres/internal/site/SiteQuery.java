@@ -1,13 +1,13 @@
 package io.matriarch.agent.postgres.internal.site;
 
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.internal.server.SiteAdvert;
+import io.matriarch.agent.postgres.internal.server.SiteAdvertisement;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.site.PeerServer;
-import io.matriarch.protocol.spec.OwnSettings;
+import io.matriarch.protocol.spec.InstanceOverrides;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -34,7 +34,7 @@ public record SiteQuery(
         Optional<Duration> behind,
         Timeline checkpointTimeline,
         Lsn redo,
-        Optional<SiteAdvert> advert,
+        Optional<SiteAdvertisement> advert,
         List<String> slots,
         SortedMap<String, String> limits) {
 
@@ -48,8 +48,8 @@ public record SiteQuery(
                    (SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_get_replication_slots()
                     WHERE NOT temporary AND wal_status IS DISTINCT FROM 'lost') AS slots, %s
             FROM (SELECT pg_is_in_recovery() AS standby) r, pg_control_checkpoint() c""".formatted(
-                    SiteAdvert.PARAMETER,
-                    OwnSettings.SHARED.stream()
+                    SiteAdvertisement.PARAMETER,
+                    InstanceOverrides.SHARED.stream()
                             .map("current_setting('%1$s') AS %1$s"::formatted)
                             .collect(Collectors.joining(", ")));
 
@@ -58,7 +58,7 @@ public record SiteQuery(
                 var row = statement.executeQuery(QUERY)) {
             row.next();
             var limits = new TreeMap<String, String>();
-            for (var name : OwnSettings.SHARED) {
+            for (var name : InstanceOverrides.SHARED) {
                 limits.put(name, row.getString(name));
             }
             return new SiteQuery(
@@ -70,7 +70,7 @@ public record SiteQuery(
                             .map(millis -> Duration.ofMillis(Math.max(0, Long.parseLong(millis)))),
                     new Timeline(row.getInt("timeline_id")),
                     Lsn.parse(row.getString("redo_lsn")),
-                    Optional.ofNullable(row.getString("advert")).flatMap(SiteAdvert::parse),
+                    Optional.ofNullable(row.getString("advert")).flatMap(SiteAdvertisement::parse),
                     Optional.ofNullable(row.getString("slots"))
                             .map(names -> List.of(names.split(" ")))
                             .orElse(List.of()),
@@ -94,7 +94,7 @@ public record SiteQuery(
         var mismatches = new ArrayList<String>();
         var warnings = new ArrayList<String>();
         Map<String, String> ownLimits = local == null ? new TreeMap<>() : local.limits;
-        paired.filter(SiteAdvert::promotable).ifPresent(theirs -> {
+        paired.filter(SiteAdvertisement::promotable).ifPresent(theirs -> {
             Optional.ofNullable(local)
                     .flatMap(SiteQuery::advert)
                     .ifPresent(ours -> compareTraits(ours, theirs, mismatches, warnings));
@@ -104,8 +104,8 @@ public record SiteQuery(
                             .formatted(name, value, limits.get(name)));
                 }
             });
-            if (SiteAdvert.of(own)
-                    .flatMap(SiteAdvert::clients)
+            if (SiteAdvertisement.of(own)
+                    .flatMap(SiteAdvertisement::clients)
                     .filter(ours -> !theirs.clients().equals(Optional.of(ours)))
                     .isPresent()) {
                 mismatches.add(
@@ -121,9 +121,9 @@ public record SiteQuery(
                 system,
                 primary,
                 timeline,
-                paired.map(SiteAdvert::record),
-                paired.flatMap(SiteAdvert::poolerPort),
-                paired.flatMap(SiteAdvert::virtualIp),
+                paired.map(SiteAdvertisement::record),
+                paired.flatMap(SiteAdvertisement::poolerPort),
+                paired.flatMap(SiteAdvertisement::virtualIp),
                 mismatches,
                 slots,
                 position,
@@ -131,7 +131,7 @@ public record SiteQuery(
                 Optional.of(List.copyOf(warnings)).filter(some -> !some.isEmpty()));
     }
 
-    static void compareTraits(SiteAdvert ours, SiteAdvert theirs, List<String> mismatches, List<String> warnings) {
+    static void compareTraits(SiteAdvertisement ours, SiteAdvertisement theirs, List<String> mismatches, List<String> warnings) {
         var forwards = ours.clients().isPresent() && ours.poolerPort().isPresent();
         if (ours.traits().isEmpty() || theirs.traits().isEmpty()) {
             if (forwards) {

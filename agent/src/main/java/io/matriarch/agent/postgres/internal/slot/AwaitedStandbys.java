@@ -28,23 +28,23 @@ record AwaitedStandbys(ConsumerHold hold, Map<InstanceId, Long> behindSince, Lsn
             return NONE;
         }
         var isQuorum = settings.cluster().rpoBytes() == 0;
-        var patience = isQuorum
+        var timeout = isQuorum
                 ? IN_QUORUM_MODE
                 : Timings.of(settings.cluster()).lease().ttl();
         var behind = new TreeMap<InstanceId, Long>();
         settings.members().stream()
                 .map(Member::instance)
-                .filter(member -> poll.isPrimary() && !keepsUp(member, poll))
+                .filter(member -> poll.isPrimary() && !isCaughtUp(member, poll))
                 .forEach(member -> behind.put(member, behindSince.getOrDefault(member, nanos)));
         var lagging = behind.entrySet().stream()
-                .filter(member -> nanos - member.getValue() >= patience.toNanos())
+                .filter(member -> nanos - member.getValue() >= timeout.toNanos())
                 .map(Map.Entry::getKey)
                 .toList();
         return new AwaitedStandbys(
                 new ConsumerHold(isQuorum ? List.of() : candidates(settings), lagging), behind, poll.end());
     }
 
-    private boolean keepsUp(InstanceId member, SlotPoll poll) {
+    private boolean isCaughtUp(InstanceId member, SlotPoll poll) {
         return poll.slots().stream()
                 .anyMatch(slot -> slot.name().equals(member.slotName())
                         && slot.session().isPresent()
@@ -53,7 +53,7 @@ record AwaitedStandbys(ConsumerHold hold, Map<InstanceId, Long> behindSince, Lsn
 
     private static List<InstanceId> candidates(ServerSettings settings) {
         return settings.members().stream()
-                .filter(member -> member.mayLead()
+                .filter(member -> member.mayBePromoted()
                         && member.delay().isEmpty()
                         && !member.patroni().nofailover()
                         && !member.patroni().nostream()

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class ConsumerCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerCheck.class);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration UNVERIFIED_FOR = Duration.ofDays(1);
 
     /**
@@ -127,7 +127,7 @@ final class ConsumerCheck {
         var request = watched.getOrDefault(slot.name(), FirstRequest.unwatched(slot));
         var isSafe = promotion == Promotion.LOSES_NOTHING
                 || (promotion == Promotion.KEEPS_WHAT_IS_HELD && isHeld && request.wasFlagged());
-        switch (request.after(slot, poll, history(poll.timeline().orElseThrow()), lsn -> WalPlace.at(lsn, sql))) {
+        switch (request.after(slot, poll, history(poll.timeline().orElseThrow()), lsn -> WalPositionKind.at(lsn, sql))) {
             case FirstRequest.Verdict.Waiting(var next) -> {
                 watched.put(slot.name(), next);
                 isUrgent |= !isSafe;
@@ -158,11 +158,11 @@ final class ConsumerCheck {
         var name = Quoting.literal(slot.name());
         if (slot.session().isPresent()) {
             sql.values(
-                    ANSWER,
+                    QUERY_TIMEOUT,
                     "SELECT pg_terminate_backend(active_pid) FROM pg_get_replication_slots() WHERE slot_name = "
                             + name);
         } else if (permitted.contains(finding)
-                && !sql.values(ANSWER, REPLACE.formatted(name)).isEmpty()) {
+                && !sql.values(QUERY_TIMEOUT, REPLACE.formatted(name)).isEmpty()) {
             LOG.warn("dropped the replication slot {}, whose consumer is ahead of this server", slot.name());
             SlotMark.of(SlotMark.Kind.STOPPED, finding).write(SlotMark.file(data, slot.name()), files);
         }

@@ -51,7 +51,7 @@ public record ConsumerHold(List<InstanceId> inAsyncMode, List<InstanceId> laggin
      * Those that lag are left out while as many remain as a commit needs, for a failover then keeps what they have.
      */
     public String filledIn(String text) {
-        var waitsFor = Configuration.waitsForIn(text);
+        var waitsFor = Configuration.standbyNamesIn(text);
         var synchronous = SYNCHRONOUS
                 .matcher(waitsFor)
                 .results()

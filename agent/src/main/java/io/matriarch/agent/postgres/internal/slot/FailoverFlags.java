@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class FailoverFlags {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailoverFlags.class);
-    private static final Duration ANSWER = Duration.ofSeconds(5);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
     /** Each attempt may end the consumer's session. */
     private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
@@ -72,7 +72,7 @@ final class FailoverFlags {
     private void flag(SlotPoll.Slot slot, ServerSettings settings) {
         try (var sql = new Sql(
                 () -> Sql.Target.catalogOf(home, settings, slot.database()).forReplication(), ticker)) {
-            var answer = sql.ask(ANSWER, connection -> {
+            var answer = sql.ask(QUERY_TIMEOUT, connection -> {
                 var isDone = Sql.values(
                                 connection,
                                 "SELECT 1 FROM pg_get_replication_slots() WHERE NOT failover AND slot_name = "

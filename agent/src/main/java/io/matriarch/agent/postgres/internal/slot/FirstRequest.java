@@ -26,10 +26,10 @@ record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Insta
      * No consumer connects, stores a change and connects again within this time. A subscription retries after 200 ms at
      * the soonest.
      */
-    private static final Duration NO_ROOM_FOR_A_SESSION = Duration.ofMillis(200);
+    private static final Duration SHORTEST_SESSION = Duration.ofMillis(200);
 
     /** The same if no transaction has been decoded at all. */
-    private static final Duration NO_ROOM_FOR_AN_IDLE_SESSION = Duration.ofSeconds(2);
+    private static final Duration SHORTEST_IDLE_SESSION = Duration.ofSeconds(2);
 
     sealed interface Verdict {
 
@@ -52,7 +52,7 @@ record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Insta
     }
 
     /** After a poll of the primary. */
-    Verdict after(SlotPoll.Slot slot, SlotPoll poll, TimelineHistory history, Function<Lsn, WalPlace> wal) {
+    Verdict after(SlotPoll.Slot slot, SlotPoll poll, TimelineHistory history, Function<Lsn, WalPositionKind> wal) {
         var last = history.begin();
         var first = history.ancestors().stream()
                 .map(TimelineHistory.Ancestor::leftAt)
@@ -84,17 +84,17 @@ record FirstRequest(Lsn confirmed, long sent, boolean wasFlagged, Optional<Insta
         var isProven = isBeyond(asked.from(), poll.end())
                 || (isBeyond(asked.from(), last)
                         && isFirst(asked, slot)
-                        && (asked.isOfASubscription() || wal.apply(asked.from()) == WalPlace.INSIDE_A_RECORD));
+                        && (asked.isOfASubscription() || wal.apply(asked.from()) == WalPositionKind.INSIDE_A_RECORD));
         return isProven ? new Verdict.Ahead(new ConsumerFinding(slot.name(), history.current(), last, from)) : unknown;
     }
 
     /** Its position may be that of its last row, whose commit came later. */
-    private static boolean hasOnlyCommitted(Lsn position, Lsn switchPoint, Function<Lsn, WalPlace> wal) {
-        return !position.isAtLeast(switchPoint) && wal.apply(position) == WalPlace.COMMITTED;
+    private static boolean hasOnlyCommitted(Lsn position, Lsn switchPoint, Function<Lsn, WalPositionKind> wal) {
+        return !position.isAtLeast(switchPoint) && wal.apply(position) == WalPositionKind.COMMITTED;
     }
 
     private boolean isFirst(SlotPoll.Request request, SlotPoll.Slot slot) {
-        var limit = slot.sent() == sent ? NO_ROOM_FOR_AN_IDLE_SESSION : NO_ROOM_FOR_A_SESSION;
+        var limit = slot.sent() == sent ? SHORTEST_IDLE_SESSION : SHORTEST_SESSION;
         return idleAt.filter(idle -> request.at().isBefore(idle.plus(limit))).isPresent();
     }
 

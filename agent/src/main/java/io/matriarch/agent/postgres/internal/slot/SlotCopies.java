@@ -37,10 +37,10 @@ public final class SlotCopies implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotCopies.class);
 
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ADVANCE = Duration.ofMinutes(10);
     private static final Duration FLAG = Duration.ofSeconds(10);
-    private static final int MOST_STATE_BYTES = 4_096;
+    private static final int MAX_STATE_BYTES = 4_096;
 
     private static final String SITE_FEEDBACK = """
             SELECT slot_name FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid
@@ -57,9 +57,9 @@ public final class SlotCopies implements AutoCloseable {
      */
     public record Round(SlotReport report, SortedMap<String, byte[]> fetched, boolean othersStream) {}
 
-    /** @param room how many more slots it can have */
+    /** @param freeSlots how many more slots it can have */
     private record Standby(
-            SortedMap<String, ReplicationSlot> slots, Lsn replayed, Lsn oldestWal, int room, boolean syncsItself) {}
+            SortedMap<String, ReplicationSlot> slots, Lsn replayed, Lsn oldestWal, int freeSlots, boolean syncsItself) {}
 
     private final Home home;
     private final ServerSettings settings;
@@ -99,17 +99,17 @@ public final class SlotCopies implements AutoCloseable {
         // Without pg_slot_sync, only what PostgreSQL synchronizes is looked after.
         var managed = settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow();
         if (!managed
-                && local.ask(ANSWER, connection -> standby(connection, false))
+                && local.ask(QUERY_TIMEOUT, connection -> standby(connection, false))
                         .toOptional()
                         .filter(standby ->
                                 standby.syncsItself() || !frozen(standby).isEmpty())
                         .isEmpty()) {
             return Optional.of(new Round(SlotReport.NONE, new TreeMap<>(), true));
         }
-        if (!(source.ask(ANSWER, ReplicationSlot::read)
+        if (!(source.ask(QUERY_TIMEOUT, ReplicationSlot::read)
                         instanceof Sql.Answer.Value<SortedMap<String, ReplicationSlot>>(var all)
                 && local.ask(
-                                ANSWER,
+                                QUERY_TIMEOUT,
                                 connection -> standby(
                                         connection, all.keySet().stream().anyMatch(this::isOfAUser)))
                         instanceof Sql.Answer.Value<Standby>(var here))) {
@@ -127,7 +127,7 @@ public final class SlotCopies implements AutoCloseable {
         // During a switch the upstream can be any member of the other site, also one that has no copies.
         if (managed
                 && (!fromOtherSite
-                        || source.ask(ANSWER, Sql::acceptsWrites).toOptional().orElse(false))) {
+                        || source.ask(QUERY_TIMEOUT, Sql::acceptsWrites).toOptional().orElse(false))) {
             warnings.addAll(dropLeftovers(here, originals));
         }
         var feedback = holdsCatalog(all) && feedbackDue.hasPassed();
@@ -135,7 +135,7 @@ public final class SlotCopies implements AutoCloseable {
         var isDemoted = fromOtherSite
                 && !feedback
                 && !safeFrom.isEmpty()
-                && source.ask(ANSWER, Sql::acceptsWrites).toOptional().equals(Optional.of(false));
+                && source.ask(QUERY_TIMEOUT, Sql::acceptsWrites).toOptional().equals(Optional.of(false));
         var fetched = new TreeMap<String, byte[]>();
         var ready = new ArrayList<String>();
         var unready = new TreeMap<String, String>();
@@ -166,7 +166,7 @@ public final class SlotCopies implements AutoCloseable {
     private boolean holdsCatalog(SortedMap<String, ReplicationSlot> ofUpstream) {
         return fromOtherSite
                 ? source.ask(
-                                ANSWER,
+                                QUERY_TIMEOUT,
                                 connection ->
                                         !Sql.values(connection, SITE_FEEDBACK).isEmpty())
                         .toOptional()
@@ -178,11 +178,11 @@ public final class SlotCopies implements AutoCloseable {
 
     /** Warnings about the slots that PostgreSQL no longer synchronizes. It does so only from a primary. */
     private List<String> frozen(Standby here) {
-        var cascades = (settings.cluster().inside().upstream().isPresent()
+        var cascades = (settings.cluster().databaseSettings().upstream().isPresent()
                         || Member.of(settings.instance(), settings.members())
                                 .flatMap(self -> self.patroni().replicatefrom())
                                 .isPresent())
-                && source.ask(ANSWER, Sql::acceptsWrites).toOptional().equals(Optional.of(false));
+                && source.ask(QUERY_TIMEOUT, Sql::acceptsWrites).toOptional().equals(Optional.of(false));
         return here.slots().values().stream()
                 .filter(slot -> slot.synced() && !slot.invalid() && (cascades || !here.syncsItself()))
                 .map(slot ->
@@ -271,13 +271,13 @@ public final class SlotCopies implements AutoCloseable {
     /** Returns what the copy waits for. */
     private String create(ReplicationSlot original, Standby here, SortedMap<String, byte[]> fetched) {
         var name = Quoting.literal(original.name());
-        if (here.room() <= fetched.size()) {
+        if (here.freeSlots() <= fetched.size()) {
             return "max_replication_slots is reached on this standby";
         }
         if (!original.isLogical()) {
             var made = whileStandby(
                     local,
-                    ANSWER,
+                    QUERY_TIMEOUT,
                     "pg_catalog.pg_create_physical_replication_slot(%s, %s)"
                             .formatted(name, original.restart().isPresent()));
             return made.toOptional().isPresent() ? "it is being copied" : made.problem();
@@ -286,12 +286,12 @@ public final class SlotCopies implements AutoCloseable {
             return "it is being copied";
         }
         // A copy must not be ahead of the WAL here, so the position is read after the file.
-        var state = source.ask(ANSWER, connection -> state(connection, original.name()));
-        var after = source.ask(ANSWER, ReplicationSlot::read)
+        var state = source.ask(QUERY_TIMEOUT, connection -> state(connection, original.name()));
+        var after = source.ask(QUERY_TIMEOUT, ReplicationSlot::read)
                 .toOptional()
                 .map(all -> all.get(original.name()))
                 .flatMap(ReplicationSlot::confirmed);
-        var replayed = local.ask(ANSWER, connection -> standby(connection, false))
+        var replayed = local.ask(QUERY_TIMEOUT, connection -> standby(connection, false))
                 .toOptional()
                 .map(Standby::replayed);
         if (!(state instanceof Sql.Answer.Value<byte[]>(var bytes))) {
@@ -345,7 +345,7 @@ public final class SlotCopies implements AutoCloseable {
 
     private void drop(String name) {
         safeFrom.remove(name);
-        if (whileStandby(local, ANSWER, "pg_catalog.pg_drop_replication_slot(%s)".formatted(Quoting.literal(name)))
+        if (whileStandby(local, QUERY_TIMEOUT, "pg_catalog.pg_drop_replication_slot(%s)".formatted(Quoting.literal(name)))
                 .toOptional()
                 .isPresent()) {
             LOG.info("dropped this standby's copy of the replication slot {}", name);
@@ -353,8 +353,8 @@ public final class SlotCopies implements AutoCloseable {
     }
 
     /** The server may have been promoted since this round began, and then its slots are the originals. */
-    private static Sql.Answer<Boolean> whileStandby(Sql sql, Duration patience, String call) {
-        return sql.ask(patience, connection -> {
+    private static Sql.Answer<Boolean> whileStandby(Sql sql, Duration timeout, String call) {
+        return sql.ask(timeout, connection -> {
             try (var statement = connection.createStatement()) {
                 return statement.execute("SELECT " + call + " WHERE pg_catalog.pg_is_in_recovery()");
             }
@@ -364,7 +364,7 @@ public final class SlotCopies implements AutoCloseable {
     private static byte[] state(Connection connection, String slot) throws SQLException {
         try (var statement = connection.createStatement();
                 var row = statement.executeQuery("SELECT pg_read_binary_file(%s, 0, %d, false)"
-                        .formatted(Quoting.literal("pg_replslot/" + slot + "/state"), MOST_STATE_BYTES))) {
+                        .formatted(Quoting.literal("pg_replslot/" + slot + "/state"), MAX_STATE_BYTES))) {
             row.next();
             return row.getBytes(1);
         }

@@ -85,7 +85,7 @@ public final class SlotLedger {
 
     /** Not synced: if it is lost, a slot is reported instead of dropped. */
     private void save() throws IOException {
-        files.configure(
+        files.updateWithoutSync(
                 file,
                 names.stream()
                         .map(name -> name + (deferred.contains(name) ? DEFERRED : "") + "\n")

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class SlotWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotWatch.class);
-    private static final Duration ANSWER = Duration.ofSeconds(3);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration WITHOUT_CONSUMERS = Duration.ofSeconds(10);
     private static final Duration WITH_CONSUMERS = Duration.ofSeconds(1);
 
@@ -94,7 +94,7 @@ public final class SlotWatch implements AutoCloseable {
     }
 
     /** The health check has seen these slots. */
-    public void saw(List<String> slots) {
+    public void observed(List<String> slots) {
         if (!slots.equals(names)) {
             names = slots;
             wakeUps.release();
@@ -127,7 +127,7 @@ public final class SlotWatch implements AutoCloseable {
     /** A server that does not answer changes nothing that was reported. */
     private void round(BiConsumer<String, Optional<Condition>> report) {
         try {
-            if (server.isRunning() && sql.ask(ANSWER, SlotPoll::read) instanceof Sql.Answer.Value<SlotPoll>(var poll)) {
+            if (server.isRunning() && sql.ask(QUERY_TIMEOUT, SlotPoll::read) instanceof Sql.Answer.Value<SlotPoll>(var poll)) {
                 // Also one that is still being created.
                 hasConsumers = poll.slots().stream()
                         .anyMatch(slot ->
@@ -146,7 +146,7 @@ public final class SlotWatch implements AutoCloseable {
             Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), bug);
         } finally {
             if (!hasConsumers) {
-                sql.hangUp();
+                sql.disconnect();
             }
         }
     }

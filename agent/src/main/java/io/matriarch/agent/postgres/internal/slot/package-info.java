@@ -1,4 +1,4 @@
-/** The replication slots of members, and the standbys' copies of users' slots. Open {@link SlotConvergence} first. */
+/** The replication slots of members, and the standbys' copies of users' slots. Open {@link SlotPlanner} first. */
 @NullMarked
 package io.matriarch.agent.postgres.internal.slot;
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Dumps the schema of each database from the snapshot in which {@link OwnersCode} has searched it, so nothing can be planted in between. */
+/** Dumps the schema of each database from the snapshot in which {@link UntrustedCode} has searched it, so nothing can be planted in between. */
 record CheckedSchema(UpgradeQueries queries, UpgradePrograms programs, List<String> server, Path directory) {
 
     /** pg_dump keeps the locks that it has while it waits for another. */
@@ -37,7 +37,7 @@ record CheckedSchema(UpgradeQueries queries, UpgradePrograms programs, List<Stri
     record Script(String database, UpgradeSchemaDump dump) {}
 
     /** The roles come first. No database is dumped once code has been found. */
-    List<Script> dump(OwnersCode code) throws IOException {
+    List<Script> dump(UntrustedCode code) throws IOException {
         var roles = new UpgradeSchemaDump(directory.resolve("roles.sql"));
         var scripts = new ArrayList<>(List.of(new Script(Configuration.SUPERUSER, roles)));
         var isClean = true;

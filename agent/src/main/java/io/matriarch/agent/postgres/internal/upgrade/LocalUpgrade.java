@@ -191,8 +191,8 @@ public final class LocalUpgrade implements UpgradeSteps {
         }
 
         /** An owner can change its schema until the shutdown, so the server is started once more, on a private socket. */
-        private OwnersCode searchOldServer(UpgradePrograms programs) throws IOException {
-            var code = new OwnersCode(order.trustedRoles());
+        private UntrustedCode searchOldServer(UpgradePrograms programs) throws IOException {
+            var code = new UntrustedCode(order.trustedRoles());
             var socket = ServerFiles.socket(programs.sockets(), UpgradePrograms.PORT);
             var options = SuperuserSession.CATALOG_ONLY + SuperuserSession.ofVersionIn(directories.old());
             var old = new UpgradeQueries(

@@ -38,7 +38,7 @@ record UpgradeLockTable(int locksPerTransaction, int processes) {
     }
 
     /** @param held the entries that clients use now */
-    void requireRoom(Map<String, Long> tables, long held) throws IOException {
+    void requireCapacity(Map<String, Long> tables, long held) throws IOException {
         var largest =
                 tables.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow();
         var needed = largest.getValue() + held;

@@ -265,16 +265,16 @@ final class UpgradePrograms {
     private String output(List<String> words, Map<String, String> environment) throws IOException {
         var program = Path.of(words.getFirst()).getFileName();
         return switch (commands.runWhileActive(words, environment, LONGEST, _ -> {})) {
-            case ProgramRunner.Ran.Exited exited when exited.succeeded() -> exited.output();
-            case ProgramRunner.Ran.Exited exited ->
+            case ProgramRunner.Result.Exited exited when exited.succeeded() -> exited.output();
+            case ProgramRunner.Result.Exited exited ->
                 throw new IOException("%s exited with code %s: %s"
                         .formatted(
                                 program,
                                 exited.code(),
                                 UpgradeErrors.ofProgram(
                                         exited.errors().isEmpty() ? failures(exited.output()) : exited.errors())));
-            case ProgramRunner.Ran.TimedOut _ -> throw new IOException(program + " was interrupted or timed out");
-            case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
+            case ProgramRunner.Result.TimedOut _ -> throw new IOException(program + " was interrupted or timed out");
+            case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(why);
         };
     }
 

@@ -56,7 +56,7 @@ record UpgradeQueries(Function<String, Sql.Target> targets, Ticker ticker) {
     /** One connection; a failure ends its use. */
     record Session(String database, Sql sql) implements AutoCloseable {
 
-        <T> T ask(Sql.Question<T> question) throws IOException {
+        <T> T ask(Sql.Query<T> question) throws IOException {
             var answer = sql.ask(LONGEST, question);
             return answer.toOptional()
                     .orElseThrow(() -> new IOException(

@@ -114,7 +114,7 @@ final class UpgradeRehearsal {
         configure(directories.fresh(), parameters);
         store(added);
         programs.check(settings.cluster().port());
-        var code = new OwnersCode(trusted);
+        var code = new UntrustedCode(trusted);
         try {
             programs.initdb(directories.scratch(), Optional.empty(), old.running());
             configure(directories.scratch(), parameters);
@@ -152,7 +152,7 @@ final class UpgradeRehearsal {
     private void planDumps(UpgradeSettings old) throws IOException {
         var locks = UpgradeLockTable.of(old::number);
         var tables = UpgradeLockTable.countTables(queries);
-        locks.requireRoom(
+        locks.requireCapacity(
                 tables,
                 queries.number(
                         "SELECT count(DISTINCT concat_ws(' ', locktype, database, relation, transactionid, objid)) FROM pg_catalog.pg_locks WHERE NOT fastpath AND mode <> 'SIReadLock'"));
@@ -206,7 +206,7 @@ final class UpgradeRehearsal {
 
     /** A pgBackRest that does not know the new version could archive nothing. */
     private void requireBackupSupport() throws IOException {
-        if (settings.cluster().around().backups().isEmpty()) {
+        if (settings.cluster().sidecars().backups().isEmpty()) {
             return;
         }
         var repository = directories.scratch().resolve("repository");

@@ -75,7 +75,7 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
     }
 
     private boolean hasBackups() {
-        return settings.cluster().around().backups().isPresent();
+        return settings.cluster().sidecars().backups().isPresent();
     }
 
     /** On the running primary: closes the current WAL segment, and waits until it is archived with all before it. */
@@ -92,7 +92,7 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
         var before = queries.number(failures);
         queries.execute(Configuration.SUPERUSER, "SELECT pg_catalog.pg_switch_wal()");
         var deadline = waiting.deadline(BACKLOG_TIMEOUT);
-        for (var file : UnarchivedWal.owed(home.data())) {
+        for (var file : UnarchivedWal.pending(home.data())) {
             var ready = file.resolveSibling("archive_status").resolve(file.getFileName() + ".ready");
             while (!waiting.until(waiting.deadline(STATISTICS_INTERVAL), POLL_INTERVAL, () -> Files.notExists(ready))
                     || deadline.hasPassed()) {
@@ -118,22 +118,22 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
     void archiveRest(String command, Path script, Duration timeout) throws IOException {
         var deadline = waiting.deadline(timeout);
         var commands = new ProgramRunner(account, home.data()).withShortOutput();
-        for (var file : UnarchivedWal.owed(home.data())) {
+        for (var file : UnarchivedWal.pending(home.data())) {
             if (Files.notExists(file)) {
                 continue;
             }
             var name = file.getFileName().toString();
-            new ServerFiles(account).configure(script, expand(command, name));
+            new ServerFiles(account).updateWithoutSync(script, expand(command, name));
             var ran = commands.run(List.of("sh", script.toString()), deadline.leftOrAtLeast(Duration.ZERO));
             var failure = "the old version's last WAL is not archived: archive_command for " + name;
             switch (ran) {
-                case ProgramRunner.Ran.Exited exited when exited.succeeded() -> UnarchivedWal.isArchived(file);
-                case ProgramRunner.Ran.Exited exited ->
+                case ProgramRunner.Result.Exited exited when exited.succeeded() -> UnarchivedWal.markArchived(file);
+                case ProgramRunner.Result.Exited exited ->
                     throw new IOException(failure + " exited with code " + exited.code()
                             + "; check the archive for a partial copy of that file");
-                case ProgramRunner.Ran.TimedOut _ ->
+                case ProgramRunner.Result.TimedOut _ ->
                     throw new IOException(failure + " did not end within " + Durations.text(timeout));
-                case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(failure + " did not start: " + why);
+                case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(failure + " did not start: " + why);
             }
         }
     }

@@ -67,7 +67,7 @@ public record UpgradeWriteCheck(UpgradeDirectories directories, ServerFiles file
         return new Writes(before.summary(), after.summary());
     }
 
-    /** {@link Writes#afterLinking}, for an undo at any stage and on any member. It is stored, so that a repeated undo has the same result. */
+    /** {@link WriteSummary#afterLinking}, for an undo at any stage and on any member. It is stored, so that a repeated undo has the same result. */
     public Optional<String> writesThatCannotBeUndone() throws IOException {
         var stored = directories.work().resolve("written-after-linking");
         var unchecked = directories.work().resolve("write-check-failed");

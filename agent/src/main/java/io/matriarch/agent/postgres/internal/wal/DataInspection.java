@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the state of a data directory. It starts nothing and changes nothing. */
 public final class DataInspection {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CONTROLDATA_TIMEOUT = Duration.ofSeconds(10);
 
     private final Path data;
     private final ProgramRunner commands;
@@ -51,7 +51,7 @@ public final class DataInspection {
     /** pg_control with its modification time. */
     private record Known(FileTime modified, ControlFile control) {}
 
-    public DataDirectory look() {
+    public DataDirectory inspect() {
         try {
             if (isAbsent()) {
                 return new DataDirectory.Absent();
@@ -80,7 +80,7 @@ public final class DataInspection {
 
     /** The system identifier; empty without a usable data directory. */
     public Optional<SystemIdentifier> system() {
-        return look() instanceof DataDirectory.Present present ? Optional.of(present.system()) : Optional.empty();
+        return inspect() instanceof DataDirectory.Present present ? Optional.of(present.system()) : Optional.empty();
     }
 
     /** The major version in PG_VERSION; empty without a data directory. */
@@ -115,11 +115,11 @@ public final class DataInspection {
             case Programs.Search.Missing(var where) -> throw new IOException(where);
             case Programs.Search.Found(var found) -> {
                 var words = List.of(found.of("pg_controldata").toString(), data.toString());
-                yield switch (commands.run(words, PATIENCE)) {
-                    case ProgramRunner.Ran.Exited exited when exited.succeeded() -> parsed(exited.output());
-                    case ProgramRunner.Ran.Exited exited -> throw new IOException(exited.errors());
-                    case ProgramRunner.Ran.TimedOut(var program) -> throw new IOException(program + " timed out");
-                    case ProgramRunner.Ran.NotStarted(var why) -> throw new IOException(why);
+                yield switch (commands.run(words, CONTROLDATA_TIMEOUT)) {
+                    case ProgramRunner.Result.Exited exited when exited.succeeded() -> parsed(exited.output());
+                    case ProgramRunner.Result.Exited exited -> throw new IOException(exited.errors());
+                    case ProgramRunner.Result.TimedOut(var program) -> throw new IOException(program + " timed out");
+                    case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(why);
                 };
             }
         };

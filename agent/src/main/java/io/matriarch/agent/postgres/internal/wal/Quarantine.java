@@ -55,7 +55,7 @@ public final class Quarantine {
      *
      * @param end of the WAL, if it was read without damage: then preallocated segments are left out
      */
-    public Outcome keepTail(Path data, Timeline timeline, Lsn fork, Optional<Lsn> end, long segmentBytes, Instant now) {
+    public Outcome saveTail(Path data, Timeline timeline, Lsn fork, Optional<Lsn> end, long segmentBytes, Instant now) {
         try {
             var tail = new ArrayList<>(tail(data.resolve("pg_wal"), timeline, fork, segmentBytes));
             while (end.isPresent()
@@ -87,7 +87,7 @@ public final class Quarantine {
         }
     }
 
-    /** The directory that {@link #keepTail} makes at that time. */
+    /** The directory that {@link #saveTail} makes at that time. */
     public Path placeOf(Timeline timeline, Instant now) {
         return directory.resolve(stamp(now) + "-tl" + timeline);
     }

@@ -76,10 +76,10 @@ public final class Rewind {
                 words.add("--restore-target-wal");
             }
             return switch (run(words)) {
-                case ProgramRunner.Ran.Exited exited -> ended(exited);
-                case ProgramRunner.Ran.TimedOut _ ->
+                case ProgramRunner.Result.Exited exited -> ended(exited);
+                case ProgramRunner.Result.TimedOut _ ->
                     new Outcome.TimedOut("pg_rewind made no progress for " + Durations.text(LONGEST_IDLE));
-                case ProgramRunner.Ran.NotStarted(var why) -> {
+                case ProgramRunner.Result.NotStarted(var why) -> {
                     forget();
                     yield new Outcome.Failed(why);
                 }
@@ -89,14 +89,14 @@ public final class Rewind {
         }
     }
 
-    private ProgramRunner.Ran run(List<String> words) throws IOException {
+    private ProgramRunner.Result run(List<String> words) throws IOException {
         var tablespaces = new Tablespaces(files);
         synchronized (Tablespaces.REWIND_LOCK) {
             try {
                 tablespaces.isolate(data);
                 return commands.runWhileActive(words, LONGEST_IDLE, _ -> {});
             } catch (IOException e) {
-                return new ProgramRunner.Ran.NotStarted(
+                return new ProgramRunner.Result.NotStarted(
                         "cannot prepare the tablespaces for pg_rewind: " + ServerFiles.describe(e));
             } finally {
                 tablespaces.attach(data);
@@ -104,7 +104,7 @@ public final class Rewind {
         }
     }
 
-    private Outcome ended(ProgramRunner.Ran.Exited exited) throws IOException {
+    private Outcome ended(ProgramRunner.Result.Exited exited) throws IOException {
         var said = exited.output() + "\n" + exited.errors();
         if (exited.succeeded() || !hasTouchedAnything(said)) {
             forget();

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
  * WAL that ends inside a record, at whose start the new primary has begun its timeline. Recovery would ask to stream
  * from the end of the torn part, and an idle primary never gets that far.
  */
-public record TornRecord(HistoryFiles histories, OwnWal wal) {
+public record TornRecord(HistoryFiles histories, LocalWal wal) {
 
     /**
      * Does what the primary's promotion did: the new timeline gets a copy of the last segment, up to that record. No
@@ -43,6 +43,6 @@ public record TornRecord(HistoryFiles histories, OwnWal wal) {
         histories.learn(leader);
         wal.wasReplaced();
         histories.files().rename(copy, next);
-        wal.grows();
+        wal.mayHaveGrown();
     }
 }

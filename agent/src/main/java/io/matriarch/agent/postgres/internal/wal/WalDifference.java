@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells a fork from damage, where two servers have different bytes at the same WAL position: in a fork they have different whole records there. */
-public record WalDifference(Home home, WalPiece ours, ByteBuffer theirs, long segmentBytes) {
+public record WalDifference(Home home, WalSample ours, ByteBuffer theirs, long segmentBytes) {
     private static final Logger LOG = LoggerFactory.getLogger(WalDifference.class);
     private static final int PART_BYTES = 1 << 20;
 
     /** Empty if the upstream's segment cannot be fetched or stored. */
-    public Optional<Boolean> isFork(LeaderHistory upstream, Timeline upstreamTimeline) {
+    public Optional<Boolean> isFork(UpstreamSession upstream, Timeline upstreamTimeline) {
         try {
             return compare(upstream, upstreamTimeline);
         } catch (IOException e) {
@@ -27,7 +27,7 @@ public record WalDifference(Home home, WalPiece ours, ByteBuffer theirs, long se
         }
     }
 
-    private Optional<Boolean> compare(LeaderHistory upstream, Timeline upstreamTimeline) throws IOException {
+    private Optional<Boolean> compare(UpstreamSession upstream, Timeline upstreamTimeline) throws IOException {
         var staging = Files.createTempDirectory(home.directory(), "wal-compare-");
         var copy = staging.resolve(ours.file());
         try {
@@ -48,7 +48,7 @@ public record WalDifference(Home home, WalPiece ours, ByteBuffer theirs, long se
         }
     }
 
-    private boolean download(LeaderHistory upstream, String name, Path copy) throws IOException {
+    private boolean download(UpstreamSession upstream, String name, Path copy) throws IOException {
         try (var out = Files.newOutputStream(copy)) {
             for (var offset = 0L; offset < segmentBytes; offset += PART_BYTES) {
                 var part = upstream.read(name, offset, PART_BYTES);

@@ -44,7 +44,7 @@ public final class WalPatch {
      * @param limit up to where the source has the same history, and WAL is wanted
      * @return where the copy ends; empty if the source cannot read that record either, or has other WAL
      */
-    public Optional<Lsn> copy(LeaderHistory source, TimelineHistory theirs, Lsn from, Lsn limit, Deadline deadline)
+    public Optional<Lsn> copy(UpstreamSession source, TimelineHistory theirs, Lsn from, Lsn limit, Deadline deadline)
             throws IOException {
         files.deleteTree(staging);
         files.directory(staging);
@@ -74,7 +74,7 @@ public final class WalPatch {
         }
     }
 
-    private boolean download(LeaderHistory source, TimelineHistory theirs, long segment, Lsn limit, Deadline deadline)
+    private boolean download(UpstreamSession source, TimelineHistory theirs, long segment, Lsn limit, Deadline deadline)
             throws IOException {
         var wanted = Math.min(segmentBytes, limit.value() - segment * segmentBytes);
         for (var offset = 0L; offset < wanted; offset += PART_BYTES) {

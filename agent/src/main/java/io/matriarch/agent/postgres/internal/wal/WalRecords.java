@@ -30,7 +30,7 @@ public final class WalRecords {
     private static final int SWITCH = 0x40;
 
     /** Reading the clock takes longer than reading a record. */
-    private static final int RECORDS_BETWEEN_LOOKS = 1_024;
+    private static final int RECORDS_PER_DEADLINE_CHECK = 1_024;
 
     /** How much of a record's body a visitor gets. */
     private static final int VISITED_BYTES = 64;
@@ -61,7 +61,7 @@ public final class WalRecords {
         record Whole(long end, int checksum) implements Found {}
 
         /** The record was aborted, and the next one is on that page. */
-        record GivenUp(long page) implements Found {}
+        record Aborted(long page) implements Found {}
 
         record Nothing() implements Found {}
     }
@@ -72,7 +72,7 @@ public final class WalRecords {
         var previous = -1L;
         var end = Optional.<Lsn>empty();
         for (var count = 1; position >= 0; count++) {
-            if (count % RECORDS_BETWEEN_LOOKS == 0 && deadline.hasPassed()) {
+            if (count % RECORDS_PER_DEADLINE_CHECK == 0 && deadline.hasPassed()) {
                 return Optional.empty();
             }
             var record = behindHeader(position);
@@ -84,7 +84,7 @@ public final class WalRecords {
                         end = Optional.of(new Lsn(behind));
                     }
                 }
-                case Found.GivenUp(var page) -> position = page;
+                case Found.Aborted(var page) -> position = page;
                 case Found.Nothing() -> position = -1;
             }
         }
@@ -119,7 +119,7 @@ public final class WalRecords {
                     position = behind;
                     end = new Lsn(behind);
                 }
-                case Found.GivenUp(var page) -> position = page;
+                case Found.Aborted(var page) -> position = page;
                 case Found.Nothing() -> {
                     return new Run(
                             end, new Lsn(lastSplit(record, previous).orElse(position)), pages.sawUnknownTimeline());
@@ -219,7 +219,7 @@ public final class WalRecords {
             }
             var next = pages.at(page.position() + WalEnd.PAGE_BYTES);
             if (next.filter(WalPages.Page::beginsAnew).isPresent()) {
-                return new Found.GivenUp(next.get().position());
+                return new Found.Aborted(next.get().position());
             }
             if (next.isEmpty() || next.get().continuedBytes() != left) {
                 return new Found.Nothing();

@@ -1,6 +1,6 @@
 /**
  * Reads, checks and repairs a member's WAL and timeline history, runs pg_rewind, and keeps discarded WAL in quarantine. It knows no
- * backup repository. Open {@link OwnWal} first.
+ * backup repository. Open {@link LocalWal} first.
  */
 @NullMarked
 package io.matriarch.agent.postgres.internal.wal;

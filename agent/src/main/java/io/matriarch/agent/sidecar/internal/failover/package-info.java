@@ -1,4 +1,4 @@
-/** What the sidecars are told of a change of primary. Open {@link Succession} first. */
+/** What the sidecars are told of a change of primary. Open {@link PrimaryChange} first. */
 @NullMarked
 package io.matriarch.agent.sidecar.internal.failover;
 

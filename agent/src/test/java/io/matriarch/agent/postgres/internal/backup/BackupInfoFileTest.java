@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +58,7 @@ class BackupInfoFileTest {
                 new RecoveryTarget.Moment(FIRST.plus(Duration.ofHours(1_000)).plusSeconds(1));
 
         var stanza =
-                read(text(), Optional.of(new Restoration(target, Optional.of(label(70)), Optional.empty(), false)));
+                read(text(), Optional.of(new RestoreSpec(target, Optional.of(label(70)), Optional.empty(), false)));
 
         assertThat(stanza.backups().map(stored -> stored.backup().label()))
                 .hasSize(BackupSelection.MOST)
@@ -115,7 +115,7 @@ class BackupInfoFileTest {
                                         .digest(json.getBytes(StandardCharsets.UTF_8))));
     }
 
-    private static Stanza read(String text, Optional<Restoration> wanted) throws IOException {
+    private static Stanza read(String text, Optional<RestoreSpec> wanted) throws IOException {
         var file = new BackupInfoFile(wanted);
         file.read(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
         return file.stanza();

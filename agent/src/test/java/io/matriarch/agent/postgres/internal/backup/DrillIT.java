@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.JobFixture;
 import io.matriarch.agent.postgres.Processes;
 import io.matriarch.agent.postgres.internal.server.ServerFiles;
@@ -13,7 +13,7 @@ import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.DrillSpec;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,16 +33,16 @@ import org.junit.jupiter.api.TestInstance;
 final class DrillIT {
 
     private final JobFixture cluster = new JobFixture();
-    private final Herd.Animal primary = cluster.primary;
+    private final LocalServers.Animal primary = cluster.primary;
     private final Path tablespace = primary.home().directory().resolve("tablespace");
 
     @BeforeAll
     void backUp() throws IOException {
-        new ServerFiles(Herd.account()).directory(tablespace);
+        new ServerFiles(LocalServers.account()).directory(tablespace);
         primary.execute(
                 "CREATE TABLESPACE fast LOCATION '%s'".formatted(tablespace),
                 "CREATE TABLE hot TABLESPACE fast AS SELECT 1 AS n");
-        Herd.assertDone(cluster.backUp(BackupType.FULL));
+        LocalServers.assertDone(cluster.backUp(BackupType.FULL));
     }
 
     @AfterAll
@@ -117,7 +117,7 @@ final class DrillIT {
 
         var result = cluster.drill(false);
         var restored = cluster.backups.restore(
-                primary.settings(), new OperationId("latest"), Restoration.to(new RecoveryTarget.EndOfWal()), _ -> {});
+                primary.settings(), new OperationId("latest"), RestoreSpec.to(new RecoveryTarget.EndOfWal()), _ -> {});
         JobFixture.flipByte(file);
 
         assertThat(result.problem()).contains(BackupRecovery.MISSED, segment);
@@ -127,14 +127,14 @@ final class DrillIT {
     @Test
     void aPointThatWasMadeDuringABackupIsReachedFromTheBackupBefore() {
         var isMade = new AtomicBoolean();
-        Herd.assertDone(cluster.backups.take(primary.settings(), BackupType.FULL, _ -> {
+        LocalServers.assertDone(cluster.backups.take(primary.settings(), BackupType.FULL, _ -> {
             if (!isMade.getAndSet(true)) {
                 primary.execute("SELECT pg_create_restore_point('during')");
             }
         }));
         var target = new RecoveryTarget.RestorePoint("during");
         var newest = cluster.backups
-                .look(primary.settings(), true)
+                .inspect(primary.settings(), true)
                 .backups()
                 .getLast()
                 .label();
@@ -143,11 +143,11 @@ final class DrillIT {
         assertThat(cluster.backups.restore(
                         primary.settings(),
                         operation,
-                        new Restoration(target, Optional.of(newest), Optional.empty(), false),
+                        new RestoreSpec(target, Optional.of(newest), Optional.empty(), false),
                         _ -> {}))
                 .asString()
                 .contains("before consistent recovery point");
-        Herd.assertDone(cluster.backups.restore(primary.settings(), operation, Restoration.to(target), _ -> {}));
+        LocalServers.assertDone(cluster.backups.restore(primary.settings(), operation, RestoreSpec.to(target), _ -> {}));
         cluster.backups.discard(operation);
     }
 
@@ -207,7 +207,7 @@ final class DrillIT {
 
         var result = cluster.until(
                         new SideJob.Branch(
-                                Optional.of(Restoration.to(new RecoveryTarget.RestorePoint("before"))),
+                                Optional.of(RestoreSpec.to(new RecoveryTarget.RestorePoint("before"))),
                                 Duration.ofHours(1),
                                 Optional.empty()),
                         status -> status.result().isPresent())

@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.Backrest;
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.directory.RestoredData;
@@ -16,9 +16,9 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -78,19 +78,19 @@ final class ForkedArchive implements AutoCloseable {
     static final String ROWS = "SELECT string_agg(DISTINCT what, ' ' ORDER BY what) FROM orders";
     static final String REFUSED = "refused: ";
 
-    private final ServerFiles files = new ServerFiles(Herd.account());
+    private final ServerFiles files = new ServerFiles(LocalServers.account());
     private final Path repository = Files.createTempDirectory("repository-");
     private final Map<Kind, String> names = new EnumMap<>(Kind.class);
     private final Map<Target, RecoveryTarget> targets = new EnumMap<>(Target.class);
     private final Map<Path, byte[]> originals = new HashMap<>();
-    final Herd herd;
-    final Herd.Animal primary;
+    final LocalServers herd;
+    final LocalServers.Animal primary;
 
     ForkedArchive() throws IOException {
-        Herd.account().own(repository);
+        LocalServers.account().own(repository);
         var shared = Optional.of(new BackupSpec(Optional.of(repository.toString()), 2, false));
-        herd = Herd.of(
-                4, "", ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(shared)), new TreeMap<>());
+        herd = LocalServers.of(
+                4, "", ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(shared)), new TreeMap<>());
         primary = herd.member(2);
     }
 
@@ -100,17 +100,17 @@ final class ForkedArchive implements AutoCloseable {
         herd.join(2, 1);
         herd.join(3, 1);
         old.execute("CREATE TABLE orders AS SELECT 'backup' AS what");
-        var backups = new Backrest(old.home(), Herd.account(), Ticker.system());
-        Herd.assertDone(backups.take(old.settings(), BackupType.FULL, _ -> {}));
-        var start = backups.look(old.settings(), true).backups().getFirst().from();
+        var backups = new Backrest(old.home(), LocalServers.account(), Ticker.system());
+        LocalServers.assertDone(backups.take(old.settings(), BackupType.FULL, _ -> {}));
+        var start = backups.inspect(old.settings(), true).backups().getFirst().from();
         names.put(Kind.WAL_OF_BACKUP, old.query("SELECT pg_walfile_name('%s')".formatted(start)) + "-.*");
         names.put(Kind.TABLE_IN_BACKUP, old.query("SELECT pg_relation_filenode('orders')") + "\\.lz4");
-        Herd.assertDone(herd.member(3).server().stop(Herd.LIMIT));
+        LocalServers.assertDone(herd.member(3).server().stop(LocalServers.LIMIT));
         names.put(Kind.WAL_BEFORE_FORK, archive(old, "before"));
         insert(old, "before");
         herd.awaitStreaming(2, 1);
-        Herd.assertDone(primary.server().promote(Herd.LIMIT));
-        Herd.assertDone(primary.server().converge());
+        LocalServers.assertDone(primary.server().promote(LocalServers.LIMIT));
+        LocalServers.assertDone(primary.server().converge());
 
         var xid = primary.query("INSERT INTO orders VALUES ('acknowledged') RETURNING txid_current()");
         targets.put(Target.XID, new RecoveryTarget.Transaction(Long.parseLong(xid)));
@@ -130,9 +130,9 @@ final class ForkedArchive implements AutoCloseable {
         old.execute("SELECT pg_create_restore_point('point')");
         names.put(Kind.PARENT_AT_FORK, archive(old, "discarded"));
         archive(old, "discarded");
-        Herd.assertDone(old.server().kill());
+        LocalServers.assertDone(old.server().kill());
 
-        new Backrest(primary.home(), Herd.account(), Ticker.system()).look(primary.settings(), true);
+        new Backrest(primary.home(), LocalServers.account(), Ticker.system()).inspect(primary.settings(), true);
         names.put(Kind.CHILD_AT_FORK, archive(primary, "acknowledged"));
         names.put(Kind.WAL_AFTER_FORK, archive(primary, "later"));
         names.put(Kind.LAST_WAL, archive(primary, "later"));
@@ -144,16 +144,16 @@ final class ForkedArchive implements AutoCloseable {
                 .endsWith(segment(Kind.PARENT_AT_FORK).substring(8));
     }
 
-    private static void insert(Herd.Animal server, String what) {
+    private static void insert(LocalServers.Animal server, String what) {
         server.execute("INSERT INTO orders VALUES ('%s')".formatted(what));
     }
 
     /** Returns the pattern of the file's name in the repository. */
-    private static String archive(Herd.Animal server, String what) {
+    private static String archive(LocalServers.Animal server, String what) {
         insert(server, what);
         var name = server.query("SELECT pg_walfile_name(pg_switch_wal())");
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(server.home().data().resolve("pg_wal/archive_status/" + name + ".done"))
                         .exists());
         return name + "-.*";
@@ -182,7 +182,7 @@ final class ForkedArchive implements AutoCloseable {
 
     void repair() throws IOException {
         for (var original : originals.entrySet()) {
-            Herd.account().own(Files.write(original.getKey(), original.getValue()));
+            LocalServers.account().own(Files.write(original.getKey(), original.getValue()));
         }
         originals.clear();
     }
@@ -193,14 +193,14 @@ final class ForkedArchive implements AutoCloseable {
         var operation = new OperationId("restore");
         var restore = new BackrestRestore(
                 home,
-                Herd.account(),
+                LocalServers.account(),
                 new RestoreSources(
-                        new Repositories(home, Herd.account(), Ticker.system()),
-                        DataInspection.of(home, Herd.account())));
+                        new Repositories(home, LocalServers.account(), Ticker.system()),
+                        DataInspection.of(home, LocalServers.account())));
         // For a time, an orchestrator takes the timeline from the journal.
         var timeline = Optional.of(new Timeline(2)).filter(_ -> target == Target.TIME);
         var restoration =
-                new Restoration(Objects.requireNonNull(targets.get(target)), Optional.empty(), timeline, false);
+                new RestoreSpec(Objects.requireNonNull(targets.get(target)), Optional.empty(), timeline, false);
 
         var outcome = restore.make(
                 primary.settings(), primary.settings().instance().cluster(), operation, restoration, _ -> {});
@@ -218,10 +218,10 @@ final class ForkedArchive implements AutoCloseable {
     /** What a new cluster, which has no data directory to tell it the timeline, would follow to the end of the archive. */
     Timeline latestWithoutData() throws IOException {
         var home = primary.home();
-        var repositories = new Repositories(home, Herd.account(), Ticker.system());
+        var repositories = new Repositories(home, LocalServers.account(), Ticker.system());
         var self = primary.settings().instance();
-        return new RestoreSources(repositories, DataInspection.of(herd.member(4).home(), Herd.account()))
-                .leadingTo(self, repositories.all(self.cluster()), Restoration.to(new RecoveryTarget.EndOfWal()))
+        return new RestoreSources(repositories, DataInspection.of(herd.member(4).home(), LocalServers.account()))
+                .leadingTo(self, repositories.all(self.cluster()), RestoreSpec.to(new RecoveryTarget.EndOfWal()))
                 .getFirst()
                 .plan()
                 .path()
@@ -233,11 +233,11 @@ final class ForkedArchive implements AutoCloseable {
                 Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
         var program = Programs.require(primary.home(), major).of("postgres");
         files.write(data.resolve("query"), "COPY (%s) TO '%s'\n".formatted(ROWS, data.resolve("rows")));
-        BackrestRepository.outputOf(new ProgramRunner(Herd.account(), data)
+        BackrestRepository.outputOf(new ProgramRunner(LocalServers.account(), data)
                 .runWhileActive(
                         List.of(program.toString(), "--single", "-F", "-D", data.toString(), "postgres"),
                         data.resolve("query"),
-                        Herd.LIMIT));
+                        LocalServers.LIMIT));
         return Files.readString(data.resolve("rows")).strip();
     }
 

@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.internal.backup.ForkedArchive.Damage;
 import io.matriarch.agent.postgres.internal.backup.ForkedArchive.Kind;
@@ -84,7 +84,7 @@ final class ForkedArchiveIT {
         bytes[138] ^= 1;
         var file =
                 Path.of(archive.damage(Kind.LAST_WAL, Damage.REMOVED).toString().replace(".lz4", ""));
-        Herd.account().own(Files.write(file, bytes));
+        LocalServers.account().own(Files.write(file, bytes));
 
         var result = archive.restore(Target.LATEST);
         Files.delete(file);
@@ -96,11 +96,11 @@ final class ForkedArchiveIT {
     void aStandbyStreamsWhatItCannotReadFromTheArchive() throws IOException {
         archive.damage(Kind.CHILD_AT_FORK, Damage.TRUNCATED);
         var standby = archive.herd.member(3);
-        var files = new ServerFiles(Herd.account());
+        var files = new ServerFiles(LocalServers.account());
         new HistoryFiles(standby.home().data(), files)
                 .learn(new HistoryFiles(archive.primary.home().data(), files).read(new Timeline(2)));
 
-        Herd.assertDone(
+        LocalServers.assertDone(
                 standby.server().startStandby(archive.primary.asUpstream().after(CatchUp.RESTORE_FROM_ARCHIVE)));
 
         archive.herd.awaitStreaming(3, 2);

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.JobFixture;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -10,9 +10,9 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.internal.job.JobResult;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.Recovered;
+import io.matriarch.protocol.spec.RecoveryProgress;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,13 +30,13 @@ final class InvalidDatabaseIT {
         try (var cluster = new JobFixture()) {
             var primary = cluster.primary;
             primary.execute("CREATE DATABASE shop");
-            Herd.assertDone(cluster.backUp(BackupType.FULL));
+            LocalServers.assertDone(cluster.backUp(BackupType.FULL));
             primary.execute("SELECT pg_sleep(1.1)", "INSERT INTO ledger VALUES (0)", "INSERT INTO ledger VALUES (0)");
             cluster.archiveSegment();
             var before = Instant.parse(primary.query("SELECT to_json(now() AT TIME ZONE 'UTC') #>> '{}' || 'Z'"));
             primary.execute("DROP DATABASE shop");
             cluster.archiveSegment();
-            var asked = Restoration.to(new RecoveryTarget.Moment(before));
+            var asked = RestoreSpec.to(new RecoveryTarget.Moment(before));
 
             var refused = cluster.backups
                     .restore(primary.settings(), new OperationId("first-try"), asked, _ -> {})
@@ -46,29 +46,29 @@ final class InvalidDatabaseIT {
             assertThat(cluster.leftovers()).isEmpty();
 
             var time = found("use --time (\\S+)\\.", branch(cluster, asked).problem());
-            assertThat(branch(cluster, Restoration.to(RecoveryTarget.parse("time", Optional.of(time))))
+            assertThat(branch(cluster, RestoreSpec.to(RecoveryTarget.parse("time", Optional.of(time))))
                             .problem())
                     .isEmpty();
-            Herd.assertDone(cluster.backups.restore(
+            LocalServers.assertDone(cluster.backups.restore(
                     primary.settings(), new OperationId("accepted"), asked.acceptingInvalid(true), _ -> {}));
 
-            var earlier = new Restoration(
+            var earlier = new RestoreSpec(
                     RecoveryTarget.parse("lsn", Optional.of(found("--lsn (\\S+)", refused))),
                     Optional.empty(),
                     Optional.empty(),
                     true);
             var last = new AtomicReference<Progress>();
             var restore = new OperationId("earlier");
-            Herd.assertDone(cluster.backups.restore(primary.settings(), restore, earlier, last::set));
+            LocalServers.assertDone(cluster.backups.restore(primary.settings(), restore, earlier, last::set));
             assertThat(Objects.requireNonNull(last.get())
                             .recovered()
-                            .flatMap(Recovered::reached)
+                            .flatMap(RecoveryProgress::reached)
                             .orElseThrow())
                     .isBetween(before.minusSeconds(10), before);
-            Herd.assertDone(primary.server().stop(Herd.LIMIT));
-            Herd.assertDone(primary.server().takeRestored(restore));
-            Herd.assertDone(primary.server().startPrimary());
-            Herd.awaitState(primary, ServerState.RUNNING);
+            LocalServers.assertDone(primary.server().stop(LocalServers.LIMIT));
+            LocalServers.assertDone(primary.server().takeRestored(restore));
+            LocalServers.assertDone(primary.server().startPrimary());
+            LocalServers.awaitState(primary, ServerState.RUNNING);
             assertThat(
                             primary.query(
                                     "SELECT datconnlimit || ' ' || (SELECT count(*) FROM ledger WHERE id = 0) FROM pg_database WHERE datname = 'shop'"))
@@ -76,7 +76,7 @@ final class InvalidDatabaseIT {
         }
     }
 
-    private static JobResult branch(JobFixture cluster, Restoration to) {
+    private static JobResult branch(JobFixture cluster, RestoreSpec to) {
         var result = cluster.until(
                         new SideJob.Branch(Optional.of(to), Duration.ofMinutes(5), Optional.empty()), _ -> false)
                 .result()

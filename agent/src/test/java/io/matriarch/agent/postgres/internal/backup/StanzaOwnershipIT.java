@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.Backrest;
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -20,11 +20,11 @@ import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Interior;
-import io.matriarch.protocol.spec.Origin;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.PitrSource;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -49,14 +49,14 @@ import org.junit.jupiter.api.Timeout;
 /** Real clusters of one name around one repository. */
 class StanzaOwnershipIT {
 
-    private static final Origin PITR = new Origin(
+    private static final PitrSource PITR = new PitrSource(
             new ClusterName("pg-herd"),
-            Restoration.to(new RecoveryTarget.EndOfBackup()),
+            RestoreSpec.to(new RecoveryTarget.EndOfBackup()),
             Optional.empty(),
             Optional.empty());
 
-    private final List<Herd> herds = new ArrayList<>();
-    private final ServerFiles files = new ServerFiles(Herd.account());
+    private final List<LocalServers> herds = new ArrayList<>();
+    private final ServerFiles files = new ServerFiles(LocalServers.account());
 
     @SuppressWarnings("NullAway.Init")
     private Path shared;
@@ -64,12 +64,12 @@ class StanzaOwnershipIT {
     @BeforeEach
     void createTheRepository() throws IOException {
         shared = Files.createTempDirectory("repositories-");
-        Herd.account().own(shared);
+        LocalServers.account().own(shared);
     }
 
     @AfterEach
     void stopAll() throws IOException {
-        herds.forEach(Herd::close);
+        herds.forEach(LocalServers::close);
         files.deleteTree(shared);
     }
 
@@ -87,7 +87,7 @@ class StanzaOwnershipIT {
         archiveSegment(copy);
         assertThat(contents("first")).isEqualTo(untouched);
 
-        Herd.assertDone(backrest(copy).takeOver(copy.settings(), _ -> {}));
+        LocalServers.assertDone(backrest(copy).takeOver(copy.settings(), _ -> {}));
         assertThat(backups("first")).as("a takeover expires nothing").hasSize(2).contains(label);
         assertThat(look(copy).unarchived()).isEmpty();
         assertThat(isStored("first", archiveSegment(copy))).isTrue();
@@ -96,7 +96,7 @@ class StanzaOwnershipIT {
         assertThat(isStored("first", archiveSegment(production))).isFalse();
         assertThat(look(production).unarchived()).contains(true);
 
-        Herd.assertDone(backrest(production).takeOver(production.settings(), _ -> {}));
+        LocalServers.assertDone(backrest(production).takeOver(production.settings(), _ -> {}));
         assertThat(look(production).unarchived()).isEmpty();
         assertThat(look(copy).unarchived()).contains(true);
     }
@@ -108,19 +108,19 @@ class StanzaOwnershipIT {
         var untouched = contents("first");
         var herd = copy(2, repository("first", 1), PITR);
         var standby = herd.declare(2, Map.of("pg_clone_from", "backup"));
-        Herd.assertDone(standby.server().cloneFrom(herd.member(1).asUpstream(), _ -> {}));
+        LocalServers.assertDone(standby.server().cloneFrom(herd.member(1).asUpstream(), _ -> {}));
         assertThat(standby.home().data().resolve("backup_label")).content().contains("pgBackRest");
         assertThat(id(standby)).isEqualTo(id(herd.member(1))).isNotEqualTo(OwnerId.ORIGINAL);
 
         var primary = herd.member(1);
         var restore = new OperationId("restore");
-        var first = new Restoration(
+        var first = new RestoreSpec(
                 new RecoveryTarget.EndOfBackup(), Optional.empty(), Optional.of(new Timeline(1)), false);
-        Herd.assertDone(backrest(primary).restore(primary.settings(), restore, first, _ -> {}));
-        Herd.assertDone(primary.server().stop(Herd.LIMIT));
-        Herd.assertDone(primary.server().takeRestored(restore));
-        Herd.assertDone(primary.server().startPrimary());
-        Herd.awaitState(primary, ServerState.RUNNING);
+        LocalServers.assertDone(backrest(primary).restore(primary.settings(), restore, first, _ -> {}));
+        LocalServers.assertDone(primary.server().stop(LocalServers.LIMIT));
+        LocalServers.assertDone(primary.server().takeRestored(restore));
+        LocalServers.assertDone(primary.server().startPrimary());
+        LocalServers.awaitState(primary, ServerState.RUNNING);
         archiveSegment(primary);
 
         assertThat(look(primary).unarchived()).contains(true);
@@ -129,15 +129,15 @@ class StanzaOwnershipIT {
 
     @Test
     void theNextPrimaryOfARecoveredClusterArchivesFromItsPromotionOn() throws IOException {
-        Herd.assertDone(production(2).server().kill());
+        LocalServers.assertDone(production(2).server().kill());
         var herd = copy(2, repository("first", 2), PITR);
-        Herd.assertDone(backrest(herd.member(1)).takeOver(herd.member(1).settings(), _ -> {}));
+        LocalServers.assertDone(backrest(herd.member(1)).takeOver(herd.member(1).settings(), _ -> {}));
         herd.join(2, 1);
         var next = herd.member(2);
-        backrest(next).look(next.settings(), false);
+        backrest(next).inspect(next.settings(), false);
 
-        Herd.assertDone(herd.member(1).server().kill());
-        Herd.assertDone(next.server().promote(Duration.ofSeconds(10)));
+        LocalServers.assertDone(herd.member(1).server().kill());
+        LocalServers.assertDone(next.server().promote(Duration.ofSeconds(10)));
 
         assertThat(isStored("first", archiveSegment(next))).isTrue();
         assertThat(look(next).trouble()).isEmpty();
@@ -147,7 +147,7 @@ class StanzaOwnershipIT {
     void aCopyUsesASecondRepositoryOfItsOwnUnlessArchivingIsOff() throws IOException {
         production(1);
         var untouched = contents("first");
-        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false), Optional.empty());
+        var off = new PitrSource(PITR.cluster(), PITR.restoration(), Optional.of(false), Optional.empty());
         var silent = copy(1, withSecond("unused"), off).member(1);
         assertThat(look(silent).trouble().orElseThrow()).contains("pg_pitr.archive: false");
         assertThat(backUp(silent)).asString().contains("pg_pitr.archive: false");
@@ -166,15 +166,15 @@ class StanzaOwnershipIT {
     @Test
     void anOlderInventoryDoesNotTurnArchivingOffAgain() throws IOException {
         production(1);
-        var off = new Origin(PITR.cluster(), PITR.restoration(), Optional.of(false), Optional.empty());
+        var off = new PitrSource(PITR.cluster(), PITR.restoration(), Optional.of(false), Optional.empty());
         var recovered = copy(1, repository("first", 1), off).member(1);
         var created = recovered.settings();
         var lifted = withInterior(
-                created, new Interior(List.of(), List.of(), Optional.empty(), Optional.of(PITR)), Optional.empty());
-        Herd.assertDone(recovered.server().reconfigure(lifted));
-        Herd.assertDone(backrest(recovered).takeOver(lifted, _ -> {}));
+                created, new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(PITR)), Optional.empty());
+        LocalServers.assertDone(recovered.server().reconfigure(lifted));
+        LocalServers.assertDone(backrest(recovered).takeOver(lifted, _ -> {}));
 
-        Herd.assertDone(recovered.server().reconfigure(created));
+        LocalServers.assertDone(recovered.server().reconfigure(created));
 
         assertThat(isStored("first", archiveSegment(recovered))).isTrue();
         assertThat(look(recovered).trouble()).isEmpty();
@@ -209,7 +209,7 @@ class StanzaOwnershipIT {
 
     @Test
     void aCopyDoesNotClaimAStanzaWhoseVolumeIsNotMounted() throws IOException {
-        Herd.assertDone(production(1).server().kill());
+        LocalServers.assertDone(production(1).server().kill());
         var copy = copy(1, repository("first", 1), PITR).member(1);
         assertThat(look(copy).unarchived()).contains(true);
 
@@ -226,8 +226,8 @@ class StanzaOwnershipIT {
         var system = production(1).report().system();
         var untouched = contents("first");
         var host = copy(1, repository("first", 1), PITR).member(1);
-        Herd.assertDone(host.server().stop(Herd.LIMIT));
-        Herd.assertDone(host.server().deleteData());
+        LocalServers.assertDone(host.server().stop(LocalServers.LIMIT));
+        LocalServers.assertDone(host.server().deleteData());
 
         var rebuilt = rebuild(host, system);
 
@@ -241,12 +241,12 @@ class StanzaOwnershipIT {
         var herd = herd(1, declared(repository("first", 1)));
         var standby = herd.member(1);
         herd.bootstrap(1);
-        Herd.assertDone(standby.server().stop(Herd.LIMIT));
-        Herd.assertDone(standby.server().deleteData());
+        LocalServers.assertDone(standby.server().stop(LocalServers.LIMIT));
+        LocalServers.assertDone(standby.server().deleteData());
         var upstream = production.asUpstream();
         var foreign = new Upstream("upstream", production.settings().address(), upstream.port());
 
-        Herd.assertDone(standby.server().cloneFrom(foreign, _ -> {}));
+        LocalServers.assertDone(standby.server().cloneFrom(foreign, _ -> {}));
 
         assertThat(id(standby)).isNotEqualTo(id(production));
     }
@@ -257,15 +257,15 @@ class StanzaOwnershipIT {
         var host = production(1);
         var before = backups("first");
         var system = host.report().system();
-        Herd.assertDone(host.server().stop(Herd.LIMIT));
-        Herd.assertDone(host.server().deleteData());
+        LocalServers.assertDone(host.server().stop(LocalServers.LIMIT));
+        LocalServers.assertDone(host.server().deleteData());
         var rebuilt = rebuild(host, system);
 
-        Herd.assertDone(backUp(rebuilt));
-        Herd.assertDone(backUp(rebuilt));
+        LocalServers.assertDone(backUp(rebuilt));
+        LocalServers.assertDone(backUp(rebuilt));
         assertThat(backups("first")).hasSize(3).containsAll(before);
 
-        Herd.assertDone(backUp(rebuilt));
+        LocalServers.assertDone(backUp(rebuilt));
         assertThat(backups("first")).hasSize(1).doesNotContainAnyElementsOf(before);
     }
 
@@ -273,11 +273,11 @@ class StanzaOwnershipIT {
     void aBackupWaitsWhileTheRegularCheckUpgradesTheStanza() throws Exception {
         var host = production(1);
         var system = host.report().system();
-        Herd.assertDone(host.server().stop(Herd.LIMIT));
-        Herd.assertDone(host.server().deleteData());
+        LocalServers.assertDone(host.server().stop(LocalServers.LIMIT));
+        LocalServers.assertDone(host.server().deleteData());
         var rebuilt = rebuild(host, system);
         var agent = backrest(rebuilt);
-        var check = new FutureTask<>(() -> agent.look(rebuilt.settings(), true));
+        var check = new FutureTask<>(() -> agent.inspect(rebuilt.settings(), true));
         var backup = new FutureTask<>(() -> agent.take(rebuilt.settings(), BackupType.FULL, _ -> {}));
         // A pipe in place of archive.info keeps stanza-upgrade waiting with its locks.
         var info = shared.resolve("first/archive/pg-herd/archive.info");
@@ -291,14 +291,14 @@ class StanzaOwnershipIT {
             Thread.ofVirtual().start(check);
             var locks = new BackrestFiles(rebuilt.home()).directory().resolve("lock");
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(locks).isDirectoryContaining("glob:**/pg-herd-archive*.lock"));
+                    LocalServers.LIMIT, () -> assertThat(locks).isDirectoryContaining("glob:**/pg-herd-archive*.lock"));
             Thread.ofVirtual().start(backup);
             assertThat(backup).failsWithin(Duration.ofSeconds(2)).withThrowableOfType(TimeoutException.class);
             Files.move(saved, info, StandardCopyOption.ATOMIC_MOVE);
         }
 
-        Herd.assertDone(backup.get(1, TimeUnit.MINUTES));
-        assertThat(check).succeedsWithin(Herd.LIMIT);
+        LocalServers.assertDone(backup.get(1, TimeUnit.MINUTES));
+        assertThat(check).succeedsWithin(LocalServers.LIMIT);
         assertThat(backups("first")).hasSize(2);
     }
 
@@ -306,48 +306,48 @@ class StanzaOwnershipIT {
     void nothingExpiresWithoutARetention() throws IOException {
         var primary = production(Retention.UNLIMITED);
 
-        Herd.assertDone(backUp(primary));
-        Herd.assertDone(backUp(primary));
+        LocalServers.assertDone(backUp(primary));
+        LocalServers.assertDone(backUp(primary));
 
         assertThat(backups("first")).hasSize(3);
     }
 
     /** With one full backup, and nothing left to archive. */
-    private Herd.Animal production(int retainedFull) {
+    private LocalServers.Animal production(int retainedFull) {
         var herd = herd(1, declared(repository("first", retainedFull)));
         herd.bootstrap(1);
         var primary = herd.member(1);
-        Herd.assertDone(backUp(primary));
+        LocalServers.assertDone(backUp(primary));
         archiveSegment(primary);
         return primary;
     }
 
-    private Herd copy(int size, BackupSpec backups, Origin origin) {
+    private LocalServers copy(int size, BackupSpec backups, PitrSource origin) {
         var herd = herd(
                 size,
                 declared(backups)
-                        .withInterior(new Interior(List.of(), List.of(), Optional.empty(), Optional.of(origin))));
+                        .withInterior(new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(origin))));
         herd.bootstrap(1);
         return herd;
     }
 
     /** An empty cluster on that host, after the data of {@code former} were deleted. */
-    private static Herd.Animal rebuild(
-            Herd.Animal host,
+    private static LocalServers.Animal rebuild(
+            LocalServers.Animal host,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> former) {
-        var settings = withInterior(host.settings(), Interior.NONE, former);
-        var rebuilt = new Herd.Animal(host.server(), settings, host.home());
-        Herd.assertDone(host.server().reconfigure(settings));
-        Herd.assertDone(host.server().initialize(_ -> {}));
-        Herd.assertDone(host.server().startPrimary());
-        Herd.awaitState(rebuilt, ServerState.RUNNING);
-        Herd.assertDone(host.server().converge());
+        var settings = withInterior(host.settings(), DatabaseSettings.NONE, former);
+        var rebuilt = new LocalServers.Animal(host.server(), settings, host.home());
+        LocalServers.assertDone(host.server().reconfigure(settings));
+        LocalServers.assertDone(host.server().initialize(_ -> {}));
+        LocalServers.assertDone(host.server().startPrimary());
+        LocalServers.awaitState(rebuilt, ServerState.RUNNING);
+        LocalServers.assertDone(host.server().converge());
         return rebuilt;
     }
 
     private static ServerSettings withInterior(
             ServerSettings old,
-            Interior interior,
+            DatabaseSettings interior,
             @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<SystemIdentifier> former) {
         return new ServerSettings(
                 old.instance(),
@@ -362,13 +362,13 @@ class StanzaOwnershipIT {
                 former, Optional.empty(), Optional.empty());
     }
 
-    private Herd herd(int size, ClusterSettings declared) {
-        herds.add(Herd.of(size, "", declared, new TreeMap<>()));
+    private LocalServers herd(int size, ClusterSettings declared) {
+        herds.add(LocalServers.of(size, "", declared, new TreeMap<>()));
         return herds.getLast();
     }
 
     private static ClusterSettings declared(BackupSpec backups) {
-        return ClusterSettings.defaults().withPeriphery(Periphery.NONE.withBackups(Optional.of(backups)));
+        return ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups)));
     }
 
     private BackupSpec repository(String name, int retainedFull) {
@@ -381,32 +381,32 @@ class StanzaOwnershipIT {
                         Map.of("path", shared.resolve(name).toString(), "retention-full", "1")));
     }
 
-    private String id(Herd.Animal member) throws IOException {
+    private String id(LocalServers.Animal member) throws IOException {
         return new OwnerId(member.home(), files).read().orElseThrow();
     }
 
-    private static Backrest backrest(Herd.Animal member) {
-        return new Backrest(member.home(), Herd.account(), Ticker.system());
+    private static Backrest backrest(LocalServers.Animal member) {
+        return new Backrest(member.home(), LocalServers.account(), Ticker.system());
     }
 
-    private static ArchiveReport look(Herd.Animal primary) {
-        return backrest(primary).look(primary.settings(), true);
+    private static ArchiveReport look(LocalServers.Animal primary) {
+        return backrest(primary).inspect(primary.settings(), true);
     }
 
-    private static Outcome backUp(Herd.Animal primary) {
+    private static Outcome backUp(LocalServers.Animal primary) {
         return backrest(primary).take(primary.settings(), BackupType.FULL, _ -> {});
     }
 
     /** Returns once PostgreSQL may remove the segment, whether or not it was stored. */
-    private static String archiveSegment(Herd.Animal primary) {
+    private static String archiveSegment(LocalServers.Animal primary) {
         primary.execute("SELECT txid_current()");
         var name = primary.query("SELECT pg_walfile_name(pg_switch_wal())");
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(primary.home().data().resolve("pg_wal/archive_status/" + name + ".ready"))
                         .doesNotExist());
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(primary.query("SELECT last_archived_wal FROM pg_stat_archiver"))
                         .startsWith(name));
         return name;

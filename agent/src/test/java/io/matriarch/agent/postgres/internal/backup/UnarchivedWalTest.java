@@ -34,9 +34,9 @@ class UnarchivedWalTest {
         Files.createFile(data.resolve("pg_wal/000000010000000000000005"));
         Files.createFile(data.resolve("pg_wal/000000010000000000000006"));
 
-        assertThat(UnarchivedWal.offerAgain(data, "000000010000000000000004")).isFalse();
-        assertThat(UnarchivedWal.offerAgain(data, "000000010000000000000005")).isTrue();
-        assertThat(UnarchivedWal.offerAgain(data, "000000010000000000000006"))
+        assertThat(UnarchivedWal.archiveAgain(data, "000000010000000000000004")).isFalse();
+        assertThat(UnarchivedWal.archiveAgain(data, "000000010000000000000005")).isTrue();
+        assertThat(UnarchivedWal.archiveAgain(data, "000000010000000000000006"))
                 .as("a recycled file")
                 .isFalse();
         assertThat(marks()).containsExactly("000000010000000000000004.done", "000000010000000000000005.ready");

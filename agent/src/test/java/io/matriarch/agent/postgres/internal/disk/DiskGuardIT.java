@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.LocalPostgres;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.disk.internal.DiskState;
@@ -38,8 +38,8 @@ class DiskGuardIT {
     private static final String INSERT = "INSERT INTO t VALUES (1)";
 
     private final Path root;
-    private final Herd herd = Herd.of(1);
-    private final Herd.Animal member;
+    private final LocalServers herd = LocalServers.of(1);
+    private final LocalServers.Animal member;
     private LocalPostgres agent;
 
     DiskGuardIT(@TempDir Path root) throws Exception {
@@ -48,7 +48,7 @@ class DiskGuardIT {
             var disk = Files.createDirectory(root.resolve(name));
             assertThat(run("mount", "-ttmpfs", "-omode=700,size=300m", "volume", disk.toString()))
                     .isEmpty();
-            Herd.account().own(disk);
+            LocalServers.account().own(disk);
         }
         member = herd.declare(
                 1, Map.of("pg_data", root + "/data", "pg_wal_dir", root + "/wal", "pg_disk_full_read_only", "true"));
@@ -61,7 +61,7 @@ class DiskGuardIT {
         herd.bootstrap(1);
         member.execute("CREATE TABLE t (n int)");
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(root.resolve("wal/pg-herd-1.reserve")).exists());
     }
 
@@ -88,8 +88,8 @@ class DiskGuardIT {
             awaitEnd(open);
             execute(reader, "SELECT * FROM t; COMMIT");
             assertThatThrownBy(() -> execute(reader, INSERT)).hasMessageContaining("read-only transaction");
-            Herd.assertDone(agent.commit());
-            assertThat(agent.observe(Herd.LOOK).isWritable()).isTrue();
+            LocalServers.assertDone(agent.commit());
+            assertThat(agent.observe(LocalServers.LOOK).isWritable()).isTrue();
             assertThatThrownBy(() -> execute(
                             reader,
                             "SET LOCAL temp_tablespaces = space; SELECT pg_sleep(9) FROM generate_series(1, 1500000)"))
@@ -99,7 +99,7 @@ class DiskGuardIT {
             execute(overriding, "BEGIN; " + INSERT);
             awaitEnd(overriding);
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(member.query("SELECT mode FROM pg_locks WHERE relation = 't'::regclass"))
                             .isEqualTo("ShareLock"));
             assertThatThrownBy(() -> member.execute(OVERRIDE, INSERT)).hasMessageContaining("canceling statement");
@@ -113,7 +113,7 @@ class DiskGuardIT {
         agent = member.afterAgentRestart();
         agent.guardDisks();
         await(Stage.WRITES_RESUMED);
-        Eventually.asserting(Herd.LIMIT, () -> member.execute(INSERT));
+        Eventually.asserting(LocalServers.LIMIT, () -> member.execute(INSERT));
     }
 
     @Test
@@ -123,7 +123,7 @@ class DiskGuardIT {
         switchWal(11);
         assertThat(await(Stage.RELEASING_SLOTS)).contains("the WAL disk", "WAL retained by replication slot forgotten");
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(root.resolve("wal").toFile().getUsableSpace()).isGreaterThan(200L << 20));
         assertThat(member.query("SELECT wal_status FROM pg_replication_slots")).isEqualTo("lost");
         assertThat(rotated).exists();
@@ -131,16 +131,16 @@ class DiskGuardIT {
         leave("wal", 0);
         await(Stage.RESERVE_RELEASED);
         member.execute("SELECT pg_switch_wal()", "CHECKPOINT");
-        Herd.assertDone(agent.kill());
+        LocalServers.assertDone(agent.kill());
         assertThat(agent.cloneFrom(member.asUpstream(), _ -> {}))
                 .isEqualTo(new PostgresServer.Outcome.Failed("not enough disk space: the WAL disk is almost full"));
-        Herd.assertDone(agent.startPrimary());
-        Herd.awaitState(member, PostgresReport.ServerState.RUNNING);
+        LocalServers.assertDone(agent.startPrimary());
+        LocalServers.awaitState(member, PostgresReport.ServerState.RUNNING);
         assertThat(member.query("SELECT count(*) FROM t")).isEqualTo("11");
         assertThatThrownBy(() -> member.execute(INSERT)).hasMessageContaining("read-only transaction");
 
         agent.releaseDisks();
-        Eventually.asserting(Herd.LIMIT, () -> member.execute(INSERT));
+        Eventually.asserting(LocalServers.LIMIT, () -> member.execute(INSERT));
         assertThat(root.resolve("data/pg-herd-1.reserve")).doesNotExist();
     }
 
@@ -159,7 +159,7 @@ class DiskGuardIT {
         agent.guardDisks();
 
         await(Stage.WRITES_REFUSED);
-        assertThat(agent.observe(Herd.LOOK).supplies().space().orElseThrow().steps())
+        assertThat(agent.observe(LocalServers.LOOK).supplies().space().orElseThrow().steps())
                 .extracting(DiskStep::stage)
                 .containsExactly(Stage.WRITES_REFUSED);
     }
@@ -178,18 +178,18 @@ class DiskGuardIT {
                     "ALTER SYSTEM SET max_slot_wal_keep_size = 16",
                     "SELECT pg_reload_conf()");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(member.query("SHOW transaction_read_only")).isEqualTo("on"));
             execute(open, "INSERT INTO t SELECT generate_series(1, 2000); COMMIT");
         }
         member.execute(OVERRIDE, "DELETE FROM t");
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(member.query("SELECT pg_stat_get_autovacuum_count('t'::regclass) > 0"))
                         .isEqualTo("t"));
         var target = "host=%s port=%d user=postgres password=%s target_session_attrs="
                 .formatted(
-                        member.home().sockets(), member.settings().cluster().port(), Herd.SUPERUSER_PASSWORD.value());
+                        member.home().sockets(), member.settings().cluster().port(), LocalServers.SUPERUSER_PASSWORD.value());
         assertThat(run("psql", "-XAtc", "SELECT 1", target + "read-write")).contains("read-only");
         assertThat(run("psql", "-XAtc", "SELECT 1", target + "primary")).isEqualTo("1");
 
@@ -202,16 +202,16 @@ class DiskGuardIT {
         for (var i = 0; i < segments; i++) {
             member.execute(INSERT, "SELECT pg_switch_wal()");
         }
-        Herd.assertDone(agent.commit());
+        LocalServers.assertDone(agent.commit());
     }
 
     private String await(Stage stage) {
-        Supplier<List<DiskStep>> steps = () -> agent.observe(Herd.LOOK)
+        Supplier<List<DiskStep>> steps = () -> agent.observe(LocalServers.LOOK)
                 .supplies()
                 .space()
                 .map(DiskReport::steps)
                 .orElse(List.of());
-        Eventually.asserting(Herd.LIMIT, () -> assertThat(steps.get()).anyMatch(step -> step.stage() == stage));
+        Eventually.asserting(LocalServers.LIMIT, () -> assertThat(steps.get()).anyMatch(step -> step.stage() == stage));
         return steps.get().stream()
                 .filter(step -> step.stage() == stage)
                 .findFirst()

@@ -3,13 +3,13 @@ package io.matriarch.agent.postgres.internal.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.JobFixture;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.internal.job.SideJob;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.sql.Connection;
@@ -27,7 +27,7 @@ final class BranchAccessIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final JobFixture cluster = new JobFixture();
-    private final Herd.Animal primary = cluster.primary;
+    private final LocalServers.Animal primary = cluster.primary;
     private int port;
 
     @AfterEach
@@ -36,13 +36,13 @@ final class BranchAccessIT {
     }
 
     private void branchBefore(String... revocations) {
-        Herd.assertDone(cluster.backUp(BackupType.FULL));
+        LocalServers.assertDone(cluster.backUp(BackupType.FULL));
         primary.execute("SELECT pg_create_restore_point('before')");
         primary.execute(revocations);
         cluster.archiveSegment();
         var result = cluster.until(
                         new SideJob.Branch(
-                                Optional.of(Restoration.to(new RecoveryTarget.RestorePoint("before"))),
+                                Optional.of(RestoreSpec.to(new RecoveryTarget.RestorePoint("before"))),
                                 Duration.ofHours(1),
                                 Optional.empty()),
                         status -> status.result().isPresent())
@@ -177,7 +177,7 @@ final class BranchAccessIT {
 
         primary.server().kill();
         await("app", "new", "SELECT 1", "28000");
-        Herd.assertDone(primary.server().startPrimary());
+        LocalServers.assertDone(primary.server().startPrimary());
         await("app", "new", "SELECT 1", "1");
     }
 }

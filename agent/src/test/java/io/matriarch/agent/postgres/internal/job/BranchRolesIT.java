@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.runtime.Ticker;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class BranchRolesIT {
 
     @Test
     void onePassRevokesEveryKindOfGrantAndLeavesNothingToDo() throws Exception {
-        try (var herd = Herd.of(2)) {
+        try (var herd = LocalServers.of(2)) {
             var production = herd.member(1);
             var branch = herd.member(2);
             for (var seq = 1; seq <= 2; seq++) {
@@ -66,14 +66,14 @@ final class BranchRolesIT {
         }
     }
 
-    private static List<String> plan(Herd.Animal production, Herd.Animal branch) throws SQLException {
+    private static List<String> plan(LocalServers.Animal production, LocalServers.Animal branch) throws SQLException {
         try (var from = production.superuser();
                 var to = branch.superuser()) {
             return BranchRoles.plan(BranchRoles.read(to, true), BranchRoles.read(from, true));
         }
     }
 
-    private static void followPrivileges(Herd.Animal production, Herd.Animal branch) throws IOException {
+    private static void followPrivileges(LocalServers.Animal production, LocalServers.Animal branch) throws IOException {
         for (var privileges : BranchPrivileges.values()) {
             try (var from = session(production);
                     var to = session(branch)) {
@@ -82,7 +82,7 @@ final class BranchRolesIT {
         }
     }
 
-    private static Sql session(Herd.Animal server) {
+    private static Sql session(LocalServers.Animal server) {
         return new Sql(() -> Sql.Target.superuser(server.home(), server.settings()), Ticker.system());
     }
 }

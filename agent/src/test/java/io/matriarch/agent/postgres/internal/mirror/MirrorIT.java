@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.Backrest;
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import io.matriarch.protocol.agent.ArchiveReport;
 import io.matriarch.protocol.agent.BackupSecrets;
@@ -13,9 +13,9 @@ import io.matriarch.protocol.spec.BackupOptions;
 import io.matriarch.protocol.spec.BackupSpec;
 import io.matriarch.protocol.spec.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.Periphery;
+import io.matriarch.protocol.spec.SidecarSettings;
 import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.Restoration;
+import io.matriarch.protocol.spec.RestoreSpec;
 import io.matriarch.runtime.Ticker;
 import io.matriarch.testing.Eventually;
 import java.nio.file.Path;
@@ -41,14 +41,14 @@ final class MirrorIT {
             Optional.empty(),
             Optional.of(MIRRORED));
 
-    private record Member(Herd.Animal animal, Backrest backups) {
+    private record Member(LocalServers.Animal animal, Backrest backups) {
 
-        static Member of(Herd herd, int seq) {
-            return new Member(herd.member(seq), new Backrest(herd.member(seq).home(), Herd.account(), Ticker.system()));
+        static Member of(LocalServers herd, int seq) {
+            return new Member(herd.member(seq), new Backrest(herd.member(seq).home(), LocalServers.account(), Ticker.system()));
         }
 
         ArchiveReport look() {
-            return backups.look(
+            return backups.inspect(
                     animal.settings(),
                     animal.query("SELECT pg_is_in_recovery()").equals("f"));
         }
@@ -65,19 +65,19 @@ final class MirrorIT {
         }
 
         void backUp() {
-            Herd.assertDone(backups.take(animal.settings(), BackupType.FULL, _ -> {}));
+            LocalServers.assertDone(backups.take(animal.settings(), BackupType.FULL, _ -> {}));
         }
 
         void promote() {
-            Herd.assertDone(animal.server().promote(Herd.LIMIT));
+            LocalServers.assertDone(animal.server().promote(LocalServers.LIMIT));
         }
     }
 
-    private static Herd herd(BackupSpec backups) {
+    private static LocalServers herd(BackupSpec backups) {
         var settings = ClusterSettings.defaults()
                 .withParameters(new TreeMap<>(Map.of("wal_keep_size", "0")))
-                .withPeriphery(Periphery.NONE.withBackups(Optional.of(backups)));
-        var herd = Herd.of(
+                .withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups)));
+        var herd = LocalServers.of(
                 2,
                 "",
                 settings,
@@ -96,27 +96,27 @@ final class MirrorIT {
             first.backUp();
             first.repositories();
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(second.repositories()).containsExactly("repo1 1"));
+                    LocalServers.LIMIT, () -> assertThat(second.repositories()).containsExactly("repo1 1"));
 
             first.animal.execute("CREATE TABLE t ()", "SELECT pg_create_restore_point('unmirrored')");
             for (var i = 0; i < 4; i++) {
                 first.animal.execute("INSERT INTO t DEFAULT VALUES", "SELECT pg_switch_wal()", "CHECKPOINT");
                 var position = first.animal.query("SELECT pg_current_wal_flush_lsn()");
                 Eventually.asserting(
-                        Herd.LIMIT,
+                        LocalServers.LIMIT,
                         () -> assertThat(second.animal.query(
                                         "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position)))
                                 .isEqualTo("t"));
                 second.animal.execute("CHECKPOINT");
             }
-            Herd.assertDone(first.animal.server().kill());
+            LocalServers.assertDone(first.animal.server().kill());
             second.promote();
             second.look();
 
-            Herd.assertDone(second.backups.restore(
+            LocalServers.assertDone(second.backups.restore(
                     second.animal.settings(),
                     new OperationId("op"),
-                    Restoration.to(new RecoveryTarget.RestorePoint("unmirrored")),
+                    RestoreSpec.to(new RecoveryTarget.RestorePoint("unmirrored")),
                     _ -> {}));
         }
     }
@@ -127,34 +127,34 @@ final class MirrorIT {
             var first = Member.of(herd, 1);
             var second = Member.of(herd, 2);
             first.backUp();
-            Herd.assertDone(first.animal.server().stop(Herd.LIMIT));
+            LocalServers.assertDone(first.animal.server().stop(LocalServers.LIMIT));
             second.promote();
-            Herd.assertDone(second.animal.server().converge());
-            Herd.assertDone(first.animal.server().startStandby(second.animal.asUpstream()));
+            LocalServers.assertDone(second.animal.server().converge());
+            LocalServers.assertDone(first.animal.server().startStandby(second.animal.asUpstream()));
             herd.awaitStreaming(1, 2);
             second.backUp();
             second.repositories();
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(first.repositories()).containsExactly("repo1 1", "former 1"));
+                    LocalServers.LIMIT, () -> assertThat(first.repositories()).containsExactly("repo1 1", "former 1"));
             assertThat(second.repositories()).containsExactly("repo1 1");
 
             second.backUp();
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(first.repositories()).containsExactly("repo1 1"));
+                    LocalServers.LIMIT, () -> assertThat(first.repositories()).containsExactly("repo1 1"));
             assertThat(first.look().backups()).isEqualTo(second.look().backups());
         }
     }
 
     @Test
     void aSharedDirectoryIsLeftAloneAndOnlyItsStanzaIsServed(@TempDir Path directory) throws Exception {
-        Herd.account().own(directory);
+        LocalServers.account().own(directory);
         try (var herd = herd(new BackupSpec(Optional.of(directory.toString()), 2, false).with(MIRRORED))) {
             var first = Member.of(herd, 1);
             var second = Member.of(herd, 2);
             first.backUp();
             first.repositories();
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(second.look().mirror().map(ArchiveReport.Mirror::state))
                             .contains(ArchiveReport.Mirror.State.SHARED));
             assertThat(second.animal.query("SELECT count(*) FROM pg_replication_slots WHERE temporary"))

@@ -16,7 +16,7 @@ class TuningTest {
 
     @Test
     void aQuarterOfTheMemoryIsPostgresqlsOwnUnlessAnotherShareIsDeclared() {
-        assertThat(Tuning.of(TuningSpec.USUAL, BIG))
+        assertThat(Tuning.of(TuningSpec.DEFAULT, BIG))
                 .containsEntry("shared_buffers", "65536MB")
                 .containsEntry("effective_cache_size", "196608MB")
                 .containsEntry("max_connections", "500");

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.PostgresReport.ServerState;
@@ -20,40 +20,40 @@ class DelayIT {
     /** A copy of a standby, too: what the leader does not have to give. */
     @Test
     void aDelayedStandbyStreamsAtOnceAndAppliesLateAlsoAfterARestart() {
-        try (var herd = Herd.of(3)) {
+        try (var herd = LocalServers.of(3)) {
             herd.bootstrap(1);
             herd.join(2, 1);
             var leader = herd.member(1);
             var late = herd.member(3);
-            Herd.assertDone(late.server().reconfigure(declared(late.settings(), DeclaredRole.DELAYED)));
+            LocalServers.assertDone(late.server().reconfigure(declared(late.settings(), DeclaredRole.DELAYED)));
             leader.execute("CREATE TABLE t (a int)");
             herd.awaitStreaming(2, 1);
-            Herd.assertDone(late.server().cloneFrom(herd.member(2).asUpstream(), leader.asUpstream(), _ -> {}));
+            LocalServers.assertDone(late.server().cloneFrom(herd.member(2).asUpstream(), leader.asUpstream(), _ -> {}));
             leader.execute("INSERT INTO t VALUES (1)");
-            Herd.assertDone(late.server().startStandby(leader.asUpstream()));
+            LocalServers.assertDone(late.server().startStandby(leader.asUpstream()));
             herd.awaitStreaming(3, 1);
 
-            Herd.assertDone(late.server().converge());
+            LocalServers.assertDone(late.server().converge());
             leader.execute("INSERT INTO t VALUES (2)");
             awaitReceived(leader, late);
             assertThat(late.query(ROWS)).isEqualTo("1");
             assertThat(late.query("SHOW hot_standby_feedback")).isEqualTo("off");
 
-            Herd.assertDone(late.server().stop(Duration.ofSeconds(10)));
-            Herd.assertDone(late.server().startStandby(leader.asUpstream()));
-            Herd.awaitState(late, ServerState.RUNNING);
+            LocalServers.assertDone(late.server().stop(Duration.ofSeconds(10)));
+            LocalServers.assertDone(late.server().startStandby(leader.asUpstream()));
+            LocalServers.awaitState(late, ServerState.RUNNING);
             assertThat(late.query(ROWS)).isEqualTo("1");
 
-            Herd.assertDone(late.server().reconfigure(declared(late.settings(), DeclaredRole.REPLICA)));
+            LocalServers.assertDone(late.server().reconfigure(declared(late.settings(), DeclaredRole.REPLICA)));
             herd.awaitStreaming(3, 1);
             assertThat(late.query(ROWS)).isEqualTo("2");
         }
     }
 
-    private static void awaitReceived(Herd.Animal leader, Herd.Animal standby) {
+    private static void awaitReceived(LocalServers.Animal leader, LocalServers.Animal standby) {
         var end = leader.report().position().orElseThrow();
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(standby.report().position().orElseThrow()).isGreaterThanOrEqualTo(end));
     }
 

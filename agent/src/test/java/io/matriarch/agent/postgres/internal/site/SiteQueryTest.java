@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.server.SiteAdvert;
+import io.matriarch.agent.postgres.internal.server.SiteAdvertisement;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,8 +40,8 @@ class SiteQueryTest {
 
     private void compareWith(String traits) {
         SiteQuery.compareTraits(
-                SiteAdvert.parse(RELEASED + " true 1111 2222").orElseThrow(),
-                SiteAdvert.parse(RELEASED + traits).orElseThrow(),
+                SiteAdvertisement.parse(RELEASED + " true 1111 2222").orElseThrow(),
+                SiteAdvertisement.parse(RELEASED + traits).orElseThrow(),
                 mismatches,
                 warnings);
     }

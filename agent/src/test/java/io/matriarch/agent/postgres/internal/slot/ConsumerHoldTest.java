@@ -90,7 +90,7 @@ class ConsumerHoldTest {
     }
 
     private static String waitingFor(String text, InstanceId... standbys) {
-        return Configuration.withWaitsFor(
-                text, Configuration.waitingFor(new Epoch(4), StandbySet.of(List.of(standbys))));
+        return Configuration.withStandbyNames(
+                text, Configuration.standbyNamesFor(new Epoch(4), StandbySet.of(List.of(standbys))));
     }
 }

@@ -53,7 +53,7 @@ class FirstRequestTest {
         "where this server has no record,             3000, INSIDE_A_RECORD, Ahead",
         "in WAL that is gone,                         3000, UNREADABLE,      Unknown"
     })
-    void judgesAnotherConsumerByTheWalAtItsPosition(String what, long from, WalPlace place, String verdict) {
+    void judgesAnotherConsumerByTheWalAtItsPosition(String what, long from, WalPositionKind place, String verdict) {
         var request = new SlotPoll.Request(new Lsn(from), Instant.ofEpochMilli(50), false);
         var slot = Polls.slot("feed", "shop", 1_500, 0, Optional.of(new SlotPoll.Session(7, Optional.of(request))));
         var before = new FirstRequest(new Lsn(1_500), 0, false, Optional.of(Instant.EPOCH));
@@ -100,6 +100,6 @@ class FirstRequestTest {
     }
 
     private static FirstRequest.Verdict after(FirstRequest before, SlotPoll.Slot slot, long millis) {
-        return before.after(slot, Polls.primary(millis, 9_000, slot), HISTORY, _ -> WalPlace.UNREADABLE);
+        return before.after(slot, Polls.primary(millis, 9_000, slot), HISTORY, _ -> WalPositionKind.UNREADABLE);
     }
 }

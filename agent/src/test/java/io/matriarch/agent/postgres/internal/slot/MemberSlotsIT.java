@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.slot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
 import java.sql.SQLException;
@@ -12,13 +12,13 @@ final class MemberSlotsIT {
 
     @Test
     void theSlotOfARemovedMemberIsDroppedAndAUsersOfTheSameFormStays() throws SQLException {
-        try (var herd = Herd.of(3)) {
+        try (var herd = LocalServers.of(3)) {
             herd.bootstrap(1);
             herd.join(2, 1);
             for (var seq = 1; seq <= 2; seq++) {
                 var member = herd.member(seq);
                 member.execute("SELECT pg_create_physical_replication_slot('pg_herd_2024', true)");
-                Herd.assertDone(member.server().converge());
+                LocalServers.assertDone(member.server().converge());
                 assertThat(slots(member)).contains("pg_herd_2024", "pg_herd_3");
 
                 convergeWithoutTheThird(member, seq == 1);
@@ -31,11 +31,11 @@ final class MemberSlotsIT {
         }
     }
 
-    private static String slots(Herd.Animal member) {
+    private static String slots(LocalServers.Animal member) {
         return member.query("SELECT string_agg(slot_name, ' ') FROM pg_replication_slots");
     }
 
-    private static void convergeWithoutTheThird(Herd.Animal member, boolean primary) throws SQLException {
+    private static void convergeWithoutTheThird(LocalServers.Animal member, boolean primary) throws SQLException {
         var all = member.settings();
         var two = new ServerSettings(
                 all.instance(),
@@ -46,7 +46,7 @@ final class MemberSlotsIT {
                 all.replicationPassword(),
                 all.rolePasswords());
         try (var connection = member.superuser()) {
-            assertThat(SqlStep.execute(connection, SlotConvergence.plan(connection, two, primary)))
+            assertThat(SqlStep.execute(connection, SlotPlanner.plan(connection, two, primary)))
                     .isEmpty();
         }
     }

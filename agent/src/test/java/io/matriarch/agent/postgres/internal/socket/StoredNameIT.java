@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.internal.server.Sql;
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +13,7 @@ class StoredNameIT {
 
     @Test
     void reachesADatabaseWhoseNameIsStoredInLatin1UnlessAnotherLooksTheSame() throws IOException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var server = herd.member(1);
             server.execute("CREATE DATABASE legacy ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
@@ -28,10 +28,10 @@ class StoredNameIT {
         }
     }
 
-    private static List<String> ask(Herd.Animal server, String database, String statement) throws IOException {
+    private static List<String> ask(LocalServers.Animal server, String database, String statement) throws IOException {
         try (var sql =
                 new Sql(() -> Sql.Target.catalogOf(server.home(), server.settings(), database), System::nanoTime)) {
-            return sql.values(Herd.LIMIT, statement);
+            return sql.values(LocalServers.LIMIT, statement);
         }
     }
 }

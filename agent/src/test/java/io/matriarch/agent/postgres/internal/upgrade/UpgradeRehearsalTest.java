@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.OsAccount;
 import io.matriarch.agent.postgres.Waiting;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
@@ -78,9 +78,9 @@ final class UpgradeRehearsalTest {
         var locks = new UpgradeLockTable(64, 100);
         var tables = Map.of("a", 3_000L, "b", 3_000L, "c", 3_000L, "d", 70L);
 
-        locks.requireRoom(tables, 3_400);
-        assertThatThrownBy(() -> locks.requireRoom(tables, 3_401)).hasMessageContaining("2999 free entries");
-        assertThatThrownBy(() -> locks.requireRoom(Map.of("app", 100_000L), 0))
+        locks.requireCapacity(tables, 3_400);
+        assertThatThrownBy(() -> locks.requireCapacity(tables, 3_401)).hasMessageContaining("2999 free entries");
+        assertThatThrownBy(() -> locks.requireCapacity(Map.of("app", 100_000L), 0))
                 .hasMessageContaining("max_locks_per_transaction to 1250");
         assertThat(locks.jobs(tables, 8)).isEqualTo(2);
         assertThat(locks.jobs(Map.of("a", 70L), 8)).isEqualTo(8);
@@ -113,9 +113,9 @@ final class UpgradeRehearsalTest {
 
         assertThat(new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
                         .withShortOutput()
-                        .run(words, Herd.LIMIT))
+                        .run(words, LocalServers.LIMIT))
                 .isInstanceOfSatisfying(
-                        ProgramRunner.Ran.Exited.class,
+                        ProgramRunner.Result.Exited.class,
                         exited -> assertThat(exited.output())
                                 .hasSizeLessThan(1 << 20)
                                 .endsWith("\nend"));
@@ -123,7 +123,7 @@ final class UpgradeRehearsalTest {
 
     @Test
     void anArchiveThatBothVersionsWouldShareIsRefused() throws IOException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             var archiving = archiving(herd.member(1));
             for (var harmless : List.of("", "/bin/true", "cp %p /a/$(cat PG_VERSION)/%f")) {
                 assertThat(archiving.problems(Map.of("archive_mode", "on", "archive_command", harmless)))
@@ -147,7 +147,7 @@ final class UpgradeRehearsalTest {
 
     @Test
     void archivingTheLastWalHasADeadline() throws IOException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             var home = herd.member(1).home();
             var status = Files.createDirectories(home.data().resolve("pg_wal/archive_status"));
             Files.createFile(status.resolveSibling("00000002.history"));
@@ -160,7 +160,7 @@ final class UpgradeRehearsalTest {
         }
     }
 
-    private static UpgradeWalArchiving archiving(Herd.Animal member) {
+    private static UpgradeWalArchiving archiving(LocalServers.Animal member) {
         return new UpgradeWalArchiving(
                 member.home(),
                 member.settings(),

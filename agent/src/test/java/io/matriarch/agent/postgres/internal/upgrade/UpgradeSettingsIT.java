@@ -10,7 +10,7 @@ import static io.matriarch.protocol.upgrade.UpgradeStep.UNDO;
 import static io.matriarch.protocol.upgrade.UpgradeStep.UPGRADE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.UpgradingServers;
 import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
 import java.io.IOException;
@@ -109,7 +109,7 @@ final class UpgradeSettingsIT {
             servers.start();
             primary.execute("INSERT INTO t VALUES (2)");
             for (var member : List.of(standby, primary)) {
-                Herd.assertDone(member.server().kill());
+                LocalServers.assertDone(member.server().kill());
                 assertThat(servers.fails(member, UNDO)).contains("the new version has run");
                 assertThat(servers.succeeds(member, SET_ASIDE)).contains("rolled-back");
                 assertThat(servers.fails(member, UNDO)).contains("no data directory of PostgreSQL 15 is left");

@@ -1,10 +1,10 @@
 package io.matriarch.agent.postgres.internal.wal;
 
-import static io.matriarch.agent.postgres.Herd.assertDone;
-import static io.matriarch.agent.postgres.Herd.awaitState;
+import static io.matriarch.agent.postgres.LocalServers.assertDone;
+import static io.matriarch.agent.postgres.LocalServers.awaitState;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -15,7 +15,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.DiscardedWal;
 import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.GivenUp;
+import io.matriarch.protocol.internal.discard.DiscardableWal;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ class DamagedWalIT {
         EMPTY,
         MISSING;
 
-        void inflict(Herd.Animal server, Lsn at) throws IOException {
+        void inflict(LocalServers.Animal server, Lsn at) throws IOException {
             var path = segment(server, at);
             var offset = at.value() % SEGMENT_BYTES;
             try (var file = FileChannel.open(path, StandardOpenOption.WRITE)) {
@@ -61,47 +61,47 @@ class DamagedWalIT {
         }
     }
 
-    private static Path segment(Herd.Animal server, Lsn at) {
+    private static Path segment(LocalServers.Animal server, Lsn at) {
         return server.home().data().resolve("pg_wal").resolve(Quarantine.segmentName(FIRST, at, SEGMENT_BYTES));
     }
 
-    private static Lsn end(Herd.Animal server) {
+    private static Lsn end(LocalServers.Animal server) {
         return server.report().position().orElseThrow();
     }
 
     /** Commits 1,000 rows, and returns a position in the middle of their WAL. */
-    private static Lsn insert(Herd.Animal primary) {
+    private static Lsn insert(LocalServers.Animal primary) {
         primary.execute("CREATE TABLE IF NOT EXISTS t (n int)", "INSERT INTO t SELECT generate_series(1, 1000)");
         return new Lsn(end(primary).value() - 20_000);
     }
 
-    private static void pause(Herd.Animal standby) {
+    private static void pause(LocalServers.Animal standby) {
         standby.execute("SELECT pg_wal_replay_pause()");
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(standby.query("SELECT pg_get_wal_replay_pause_state()"))
                         .isEqualTo("paused"));
     }
 
-    private static Lsn detachWithAllWal(Herd herd, int seq) {
+    private static Lsn detachWithAllWal(LocalServers herd, int seq) {
         var wanted = end(herd.member(1));
-        Eventually.asserting(Herd.LIMIT, () -> assertThat(end(herd.member(seq))).isGreaterThanOrEqualTo(wanted));
+        Eventually.asserting(LocalServers.LIMIT, () -> assertThat(end(herd.member(seq))).isGreaterThanOrEqualTo(wanted));
         assertDone(herd.member(seq).server().detach());
         return end(herd.member(seq));
     }
 
     /** Drives replay until it finds no next record, and returns where that is. */
-    private static Lsn replayAll(Herd.Animal standby) {
-        Eventually.asserting(Herd.LIMIT, () -> {
+    private static Lsn replayAll(LocalServers.Animal standby) {
+        Eventually.asserting(LocalServers.LIMIT, () -> {
             var replay = standby.server().storage().awaitReplay(new Lsn(Long.MAX_VALUE));
             assertThat(replay.waitsForWal()).isTrue();
         });
         return standby.report().replayed().orElseThrow();
     }
 
-    private static void awaitReplay(Herd.Animal standby, Lsn target) {
+    private static void awaitReplay(LocalServers.Animal standby, Lsn target) {
         Eventually.asserting(
-                Herd.LIMIT,
+                LocalServers.LIMIT,
                 () -> assertThat(standby.server()
                                 .storage()
                                 .awaitReplay(target)
@@ -110,7 +110,7 @@ class DamagedWalIT {
                         .isGreaterThanOrEqualTo(target));
     }
 
-    private static WalStorage.Check repair(Herd.Animal standby, Lsn from, Lsn target, Upstream... members) {
+    private static WalStorage.Check repair(LocalServers.Animal standby, Lsn from, Lsn target, Upstream... members) {
         return standby.server().storage().repair(Optional.of(from), Optional.of(target), List.of(members));
     }
 
@@ -119,8 +119,8 @@ class DamagedWalIT {
         return ((WalStorage.Check.Damaged) check).damage().cause();
     }
 
-    private static DiscardedWal discarded(Herd.Animal member, Herd.Animal primary, int timeline, Lsn reliedOn) {
-        var nothing = GivenUp.nothing(
+    private static DiscardedWal discarded(LocalServers.Animal member, LocalServers.Animal primary, int timeline, Lsn reliedOn) {
+        var nothing = DiscardableWal.nothing(
                 ((PostgresServer.DataDirectory.Present) member.server().inspect()).system());
         var givenUp = timeline == 1 ? nothing : nothing.withTail(new Timeline(timeline - 1), reliedOn);
         return ((WalStorage.Discard.Known) member.server()
@@ -137,7 +137,7 @@ class DamagedWalIT {
 
     @Test
     void repairsEachKindOfDamageFromAnotherMember() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             for (var damage : Damage.values()) {
@@ -165,7 +165,7 @@ class DamagedWalIT {
 
     @Test
     void joinsItsOwnLaterWalToTheCopyOfAStandbyThatHasLess() throws IOException {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             var candidate = herd.member(2);
             pause(candidate);
             var middle = insert(herd.member(1));
@@ -193,7 +193,7 @@ class DamagedWalIT {
 
     @Test
     void aPositionInsideARecordIsNoDamageAndItsRecordMayBeDiscarded() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             pause(standby);
@@ -209,7 +209,7 @@ class DamagedWalIT {
             assertThat(repair(standby, stuck, recordEnd)).isInstanceOf(WalStorage.Check.Damaged.class);
 
             assertDone(primary.server().kill());
-            assertDone(standby.server().promote(Herd.LIMIT));
+            assertDone(standby.server().promote(LocalServers.LIMIT));
             assertThat(discarded(primary, standby, 2, split).beyondDecision()).isFalse();
             var shortOfTheRecord = discarded(primary, standby, 2, recordEnd);
             assertThat(shortOfTheRecord.beyondDecision()).isTrue();
@@ -220,7 +220,7 @@ class DamagedWalIT {
 
     @Test
     void replayGoesPastAQueryAndADelay() throws IOException, SQLException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             insert(primary);
@@ -231,7 +231,7 @@ class DamagedWalIT {
                     StandardOpenOption.APPEND);
             standby.execute("ALTER SYSTEM SET max_standby_streaming_delay = -1", "SELECT pg_reload_conf()");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(standby.query("SHOW recovery_min_apply_delay"))
                             .isEqualTo("1h"));
             try (var reader = standby.superuser();
@@ -247,7 +247,7 @@ class DamagedWalIT {
 
     @Test
     void aStandbyThatHasLostTheEndOfItsWalReportsNoPositionAndStreamsItAgain() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             for (var damage : List.of(Damage.TRUNCATED, Damage.EMPTY, Damage.MISSING)) {
@@ -258,12 +258,12 @@ class DamagedWalIT {
                 assertDone(standby.server().kill());
                 damage.inflict(standby, middle);
 
-                Eventually.asserting(Herd.LIMIT, () -> {
+                Eventually.asserting(LocalServers.LIMIT, () -> {
                     try (var restarted = standby.afterAgentRestart()) {
                         assertThat(restarted.endOfWal()).as("%s", damage).isEmpty();
                     }
                 });
-                assertThat(standby.server().fitFor(primary.asUpstream()))
+                assertThat(standby.server().compareWith(primary.asUpstream()))
                         .as("%s", damage)
                         .isEqualTo(new Fit.CanStream());
                 assertDone(standby.server().startStandby(primary.asUpstream()));
@@ -276,20 +276,20 @@ class DamagedWalIT {
 
     @Test
     void aStoppedPrimaryLearnsOfASuccessorThatADecisionHasPromoted() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var old = herd.member(1).server();
             var next = herd.member(2);
             var members = List.of(next.asUpstream());
             var fork = detachWithAllWal(herd, 2);
             assertDone(old.kill());
-            assertDone(next.server().promote(Herd.LIMIT));
+            assertDone(next.server().promote(LocalServers.LIMIT));
             assertThat(old.storage().verify(members)).isEqualTo(new WalStorage.Check.Intact());
 
-            var givenUp = GivenUp.nothing(next.report().system().orElseThrow()).withTail(new Timeline(1), fork);
+            var givenUp = DiscardableWal.nothing(next.report().system().orElseThrow()).withTail(new Timeline(1), fork);
             assertDone(next.server().storage().publish(new Timeline(2), givenUp));
 
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(old.storage().verify(members))
                             .isEqualTo(new WalStorage.Check.Replaced(new Timeline(2))));
         }
@@ -297,7 +297,7 @@ class DamagedWalIT {
 
     @Test
     void aPrimaryWithUnreadableWalIsFoundOutAndItsStandbyHasTheBetterCopy() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             var middle = insert(primary);
@@ -309,7 +309,7 @@ class DamagedWalIT {
 
             Damage.RECORD.inflict(primary, middle);
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(cause(primary.server().storage().verify(List.of())))
                             .contains("readable only up to"));
 
@@ -319,7 +319,7 @@ class DamagedWalIT {
             try (var older = primary.afterAgentRestart()) {
                 assertThat(older.storage().verify(List.of())).isEqualTo(new WalStorage.Check.Intact());
                 Eventually.asserting(
-                        Herd.LIMIT,
+                        LocalServers.LIMIT,
                         () -> assertThat(cause(older.storage().verify(List.of(standby.asUpstream()))))
                                 .contains("pg-herd-2 has received it up to " + received));
             }
@@ -338,16 +338,16 @@ class DamagedWalIT {
 
     @Test
     void aFormerPrimaryWithUnreadableWalIsNeitherRewoundNorStarted() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             detachWithAllWal(herd, 2);
             var middle = insert(primary);
             assertDone(primary.server().kill());
             Damage.RECORD.inflict(primary, middle);
-            assertDone(standby.server().promote(Herd.LIMIT));
+            assertDone(standby.server().promote(LocalServers.LIMIT));
 
-            assertThat(primary.server().fitFor(standby.asUpstream())).isInstanceOf(Fit.OtherFork.class);
+            assertThat(primary.server().compareWith(standby.asUpstream())).isInstanceOf(Fit.OtherFork.class);
             assertThat(primary.server().rewindTo(standby.asUpstream()))
                     .isInstanceOfSatisfying(
                             PostgresServer.Outcome.Failed.class,
@@ -358,7 +358,7 @@ class DamagedWalIT {
 
     @Test
     void damageOnEitherSideIsNoFork() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             insert(primary);
@@ -367,39 +367,39 @@ class DamagedWalIT {
             assertDone(standby.server().kill());
 
             Damage.PAGE_HEADER.inflict(primary, new Lsn(end.value() - 1_000));
-            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
+            assertThat(standby.server().compareWith(primary.asUpstream())).isEqualTo(new Fit.CanStream());
 
             Damage.RECORD.inflict(primary, new Lsn(end.value() - 1_000));
-            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
+            assertThat(standby.server().compareWith(primary.asUpstream())).isEqualTo(new Fit.CanStream());
 
             try (var file = FileChannel.open(segment(standby, end), StandardOpenOption.WRITE)) {
                 file.write(ByteBuffer.allocate(100_000), end.value() % SEGMENT_BYTES - 109_000);
             }
-            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
+            assertThat(standby.server().compareWith(primary.asUpstream())).isEqualTo(new Fit.CanStream());
         }
     }
 
     @Test
     void walOfAPromotionByHandWithTheSameTimelineIdMayBeDiscardedUnlessItHasACommit() {
-        try (var herd = Herd.streaming(3)) {
+        try (var herd = LocalServers.streaming(3)) {
             var primary = herd.member(2);
             var other = herd.member(3);
-            assertDone(herd.member(1).server().stop(Herd.LIMIT));
+            assertDone(herd.member(1).server().stop(LocalServers.LIMIT));
             var fork = herd.member(1).server().endOfWal().orElseThrow();
             for (var member : List.of(primary, other)) {
                 awaitReplay(member, fork);
-                assertDone(member.server().promote(Herd.LIMIT));
+                assertDone(member.server().promote(LocalServers.LIMIT));
             }
-            assertDone(other.server().stop(Herd.LIMIT));
+            assertDone(other.server().stop(LocalServers.LIMIT));
             assertThat(discarded(other, primary, 2, fork).beyondDecision()).isFalse();
 
             assertDone(other.server().startPrimary());
             awaitState(other, ServerState.RUNNING);
             insert(other);
-            assertDone(other.server().stop(Herd.LIMIT));
-            assertDone(other.server().startAlone());
+            assertDone(other.server().stop(LocalServers.LIMIT));
+            assertDone(other.server().startDetached());
             awaitState(other, ServerState.RUNNING);
-            assertDone(other.server().stop(Herd.LIMIT));
+            assertDone(other.server().stop(LocalServers.LIMIT));
 
             assertThat(discarded(other, primary, 2, fork).beyondDecision()).isTrue();
         }
@@ -407,7 +407,7 @@ class DamagedWalIT {
 
     @Test
     void aStandbyWithAWrongTimelineIdInAPageIsLeftToAClone() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             pause(standby);
@@ -423,16 +423,16 @@ class DamagedWalIT {
 
             assertThat(cause(repair(standby, replayAll(standby), target, primary.asUpstream())))
                     .contains("wrong timeline ID");
-            assertThat(standby.server().fitFor(primary.asUpstream())).isInstanceOf(Fit.OtherFork.class);
+            assertThat(standby.server().compareWith(primary.asUpstream())).isInstanceOf(Fit.OtherFork.class);
 
             assertDone(standby.server().kill());
-            assertThat(standby.server().fitFor(primary.asUpstream())).isInstanceOf(Fit.OtherFork.class);
+            assertThat(standby.server().compareWith(primary.asUpstream())).isInstanceOf(Fit.OtherFork.class);
         }
     }
 
     @Test
     void bytesThatNoRecordCoversAreNoFork() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var primary = herd.member(1);
             var standby = herd.member(2);
             insert(primary);
@@ -447,7 +447,7 @@ class DamagedWalIT {
                 file.write(StandardCharsets.US_ASCII.encode("tl"), offset / WalEnd.PAGE_BYTES * WalEnd.PAGE_BYTES + 4);
             }
 
-            assertThat(standby.server().fitFor(primary.asUpstream())).isEqualTo(new Fit.CanStream());
+            assertThat(standby.server().compareWith(primary.asUpstream())).isEqualTo(new Fit.CanStream());
         }
     }
 }

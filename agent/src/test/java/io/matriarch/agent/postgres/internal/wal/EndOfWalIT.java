@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.Programs;
 import io.matriarch.agent.postgres.internal.server.ControlBytes;
 import io.matriarch.agent.postgres.internal.server.ControlFile;
@@ -27,7 +27,7 @@ class EndOfWalIT {
 
     @Test
     void afterACrashItIsWhereRecoveryEnds() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var member = herd.member(1);
             for (var round = 0; round < 4; round++) {
@@ -35,14 +35,14 @@ class EndOfWalIT {
                         "CREATE TABLE t" + round + " AS SELECT generate_series(1, 1000 + 317 * " + round + ") a",
                         "SELECT pg_logical_emit_message(true, 'm', repeat('x', 1 + 97 * " + round + "))");
                 var flushed = Lsn.parse(member.query("SELECT pg_current_wal_flush_lsn()"));
-                Herd.assertDone(member.server().kill());
+                LocalServers.assertDone(member.server().kill());
                 var end = member.server().endOfWal().orElseThrow();
                 assertThat(end).isGreaterThanOrEqualTo(flushed);
                 assertThat(member.report().position()).contains(end);
 
                 var logged = member.log().length();
-                Herd.assertDone(member.server().startPrimary());
-                Herd.awaitState(member, ServerState.RUNNING);
+                LocalServers.assertDone(member.server().startPrimary());
+                LocalServers.awaitState(member, ServerState.RUNNING);
                 var match = RECOVERY_END.matcher(member.log().substring(logged));
                 assertThat(match.find()).isTrue();
                 assertThat(Lsn.parse(match.group(1))).isEqualTo(end);
@@ -52,12 +52,12 @@ class EndOfWalIT {
 
     @Test
     void afterAShutdownItIsWhereAStandbyWaitsForMore() {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             for (var round = 0; round < 4; round++) {
                 herd.member(1)
                         .execute("SELECT pg_logical_emit_message(true, 'm', repeat('x', 1 + 2039 * " + round + "))");
             }
-            Herd.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
+            LocalServers.assertDone(herd.member(1).server().stop(Duration.ofSeconds(20)));
             var end = herd.member(1).server().endOfWal().orElseThrow();
             assertThat(herd.member(2).report().position()).contains(end);
         }
@@ -65,11 +65,11 @@ class EndOfWalIT {
 
     @Test
     void itMayBeTheBeginningOfAFile() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var member = herd.member(1);
             member.execute("CREATE TABLE t (a int)", "SELECT pg_switch_wal()");
-            Herd.assertDone(member.server().kill());
+            LocalServers.assertDone(member.server().kill());
             var end = member.server().endOfWal().orElseThrow();
             // The switch fills its file; the background writer may have begun the next.
             assertThat(end.value() % (16 << 20)).isLessThan(1_000);
@@ -79,9 +79,9 @@ class EndOfWalIT {
 
     @Test
     void pgControlSaysWhatItsProgramPrints() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             for (var member : List.of(herd.member(1), herd.member(2))) {
-                Herd.assertDone(member.server().kill());
+                LocalServers.assertDone(member.server().kill());
                 var data = member.home().data();
                 var programs =
                         (Programs.Search.Found) Programs.find(member.home().binDirectories(), Optional.empty());
@@ -97,11 +97,11 @@ class EndOfWalIT {
 
     @Test
     void nothingIsWaitedForWhenItIsTheEndOfTheLastFile() throws IOException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var member = herd.member(1);
             member.execute("CREATE TABLE t (a int)", "SELECT pg_switch_wal()");
-            Herd.assertDone(member.server().kill());
+            LocalServers.assertDone(member.server().kill());
             var segmentBytes = 16L << 20;
             var switched = member.server().endOfWal().orElseThrow().value() / segmentBytes;
             for (var later = switched; later < switched + 4; later++) {
@@ -120,27 +120,27 @@ class EndOfWalIT {
 
     @Test
     void anAgentThatKnowsNothingFindsTheSame() {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var member = herd.member(1);
             member.execute("CREATE TABLE t AS SELECT generate_series(1, 100000) a");
             member.report();
-            Herd.assertDone(member.server().kill());
+            LocalServers.assertDone(member.server().kill());
             try (var successor = member.afterAgentRestart()) {
                 assertThat(successor.endOfWal()).isEqualTo(member.server().endOfWal());
-                assertThat(successor.observe(Herd.LOOK).state()).isEqualTo(ServerState.CRASHED);
+                assertThat(successor.observe(LocalServers.LOOK).state()).isEqualTo(ServerState.CRASHED);
             }
         }
     }
 
     @Test
     void itIsFoundOnATimelineThatHasJustBegun() {
-        try (var herd = Herd.streaming(2)) {
-            Herd.assertDone(herd.member(1).server().kill());
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+        try (var herd = LocalServers.streaming(2)) {
+            LocalServers.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             herd.member(2).execute("CREATE TABLE t (a int)");
             var flushed = Lsn.parse(herd.member(2).query("SELECT pg_current_wal_flush_lsn()"));
-            Herd.assertDone(herd.member(2).server().kill());
+            LocalServers.assertDone(herd.member(2).server().kill());
             assertThat(herd.member(2).server().endOfWal().orElseThrow()).isGreaterThanOrEqualTo(flushed);
             assertThat(herd.member(2).report().timeline().orElseThrow().value()).isEqualTo(2);
         }
@@ -149,13 +149,13 @@ class EndOfWalIT {
     /** pg_control of a standby follows the leader's timeline only when it has something to flush. */
     @Test
     void ofAStandbyItLiesOnTheTimelineThatItReceivedLast() {
-        try (var herd = Herd.streaming(3)) {
-            Herd.assertDone(herd.member(1).server().kill());
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
+        try (var herd = LocalServers.streaming(3)) {
+            LocalServers.assertDone(herd.member(1).server().kill());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
             herd.awaitStreaming(3, 2);
-            Herd.assertDone(herd.member(3).server().kill());
+            LocalServers.assertDone(herd.member(3).server().kill());
             var end = herd.member(3).server().endOfWal();
 
             var report = herd.member(3).report();
@@ -167,11 +167,11 @@ class EndOfWalIT {
     /** PostgreSQL copies the last file to the new timeline, and only then writes that one's history. */
     @Test
     void aTimelineWhosePromotionWasCutShortHasNotBegun() throws IOException {
-        try (var herd = Herd.of(1)) {
+        try (var herd = LocalServers.of(1)) {
             herd.bootstrap(1);
             var member = herd.member(1);
             member.execute("CREATE TABLE t AS SELECT generate_series(1, 1000) a");
-            Herd.assertDone(member.server().kill());
+            LocalServers.assertDone(member.server().kill());
             var end = member.server().endOfWal();
             var files = member.home().data().resolve("pg_wal");
             var last = end.orElseThrow().value() / (16L << 20);
@@ -180,7 +180,7 @@ class EndOfWalIT {
                     files.resolve(WalFiles.fileName(new Timeline(2), last, 16L << 20)));
             try (var successor = member.afterAgentRestart()) {
                 assertThat(successor.endOfWal()).isPresent().isEqualTo(end);
-                assertThat(successor.observe(Herd.LOOK).timeline()).contains(new Timeline(1));
+                assertThat(successor.observe(LocalServers.LOOK).timeline()).contains(new Timeline(1));
             }
         }
     }

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.protocol.evidence.QuarantinedWal;
 import io.matriarch.testing.Eventually;
 import java.io.IOException;
@@ -23,7 +23,7 @@ class QuarantineIT {
 
     @Test
     void listsTheCommitsThatARewindDiscardsAndNoOthers() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             var old = herd.member(1);
             old.execute("CREATE TABLE t (a text)", "ALTER TABLE t ALTER a SET STORAGE PLAIN", "CHECKPOINT");
             old.query(INSERT);
@@ -31,23 +31,23 @@ class QuarantineIT {
             Eventually.within(
                     Duration.ofSeconds(20),
                     () -> herd.member(2).query("SELECT count(*) FROM t").equals("1"));
-            Herd.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
-            Herd.assertDone(herd.member(2).server().converge());
-            Herd.assertDone(herd.member(2).server().checkpoint());
+            LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
+            LocalServers.assertDone(herd.member(2).server().converge());
+            LocalServers.assertDone(herd.member(2).server().checkpoint());
             var began = Instant.parse(
                     old.query("SELECT to_char(now() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
             var xids = new ArrayList<String>();
             for (var i = 0; i < 12; i++) {
                 xids.add(old.query(INSERT));
-                Herd.assertDone(old.server().commit());
+                LocalServers.assertDone(old.server().commit());
                 old.execute("BEGIN; INSERT INTO t VALUES ('rolled back'); ROLLBACK");
             }
             old.execute("SELECT pg_switch_wal()");
             xids.add(old.query(INSERT));
-            Herd.assertDone(old.server().kill());
+            LocalServers.assertDone(old.server().kill());
 
-            Herd.assertDone(old.server().rewindTo(herd.member(2).asUpstream()));
-            Herd.assertDone(old.server().startStandby(herd.member(2).asUpstream()));
+            LocalServers.assertDone(old.server().rewindTo(herd.member(2).asUpstream()));
+            LocalServers.assertDone(old.server().startStandby(herd.member(2).asUpstream()));
             herd.awaitStreaming(1, 2);
 
             var wal = old.report().quarantined().orElseThrow();
@@ -70,7 +70,7 @@ class QuarantineIT {
 
     @Test
     void leavesOutTheSegmentsOfTimelinesThatEndedBeforeTheFork() throws IOException {
-        try (var herd = Herd.streaming(2)) {
+        try (var herd = LocalServers.streaming(2)) {
             herd.member(1).execute("CREATE TABLE t (a text)");
             for (var timeline = 1; timeline <= 4; timeline++) {
                 var from = 2 - timeline % 2;
@@ -81,15 +81,15 @@ class QuarantineIT {
                 Eventually.within(
                         Duration.ofSeconds(20),
                         () -> next.query("SELECT count(*) FROM t").equals(rows));
-                Herd.assertDone(next.server().promote(Duration.ofSeconds(10)));
-                Herd.assertDone(next.server().converge());
+                LocalServers.assertDone(next.server().promote(Duration.ofSeconds(10)));
+                LocalServers.assertDone(next.server().converge());
                 next.execute("CHECKPOINT");
                 old.query(INSERT);
                 var segment = old.query("SELECT pg_walfile_name(pg_current_wal_lsn())");
-                Herd.assertDone(old.server().kill());
+                LocalServers.assertDone(old.server().kill());
 
-                Herd.assertDone(old.server().rewindTo(next.asUpstream()));
-                Herd.assertDone(old.server().startStandby(next.asUpstream()));
+                LocalServers.assertDone(old.server().rewindTo(next.asUpstream()));
+                LocalServers.assertDone(old.server().startStandby(next.asUpstream()));
                 herd.awaitStreaming(from, 3 - from);
 
                 var wal = old.report().quarantined().orElseThrow();

@@ -2,7 +2,7 @@ package io.matriarch.agent.postgres.internal.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +13,8 @@ final class ReplayedWalIT {
 
     @Test
     void onlyTheNewestGibibyteStays() throws IOException {
-        try (var herd = Herd.of(1)) {
-            Herd.assertDone(herd.member(1).server().initialize(_ -> {}));
+        try (var herd = LocalServers.of(1)) {
+            LocalServers.assertDone(herd.member(1).server().initialize(_ -> {}));
             var data = herd.member(1).home().data();
             var wal = data.resolve("pg_wal");
             for (var segment = 2; segment <= 100; segment++) {

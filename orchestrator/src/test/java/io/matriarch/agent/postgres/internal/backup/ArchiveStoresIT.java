@@ -2,8 +2,8 @@ package io.matriarch.agent.postgres.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.BackedUpHerd;
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.BackedUpServers;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.StoreServers;
 import io.matriarch.agent.postgres.internal.server.ServerProcesses;
@@ -32,7 +32,7 @@ final class ArchiveStoresIT {
     @Test
     void aQuietCommitIsArchivedWithoutASwitch() throws Exception {
         try (var cluster =
-                BackedUpHerd.of(stores, "pg_archive_timeout: 5s", "pgbackrest_options: { archive_async: false }")) {
+                BackedUpServers.of(stores, "pg_archive_timeout: 5s", "pgbackrest_options: { archive_async: false }")) {
             assertThat(cluster.primary().query("SHOW archive_timeout")).isEqualTo("4s");
             cluster.awaitArchived(
                     1,
@@ -43,7 +43,7 @@ final class ArchiveStoresIT {
 
     @Test
     void aBacklogIsPushedAsynchronouslyDespiteStaleMarksAndPlaceholders() throws Exception {
-        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_enabled: true")) {
+        try (var cluster = BackedUpServers.of(stores, "pgbackrest_enabled: true")) {
             var home = cluster.primary().home();
             cluster.commitAndSwitch();
             cluster.awaitNoBacklog();
@@ -74,8 +74,8 @@ final class ArchiveStoresIT {
         var repositories = "pgbackrest_repo: { r%d: { bundle: y, %s }, r%d: { bundle: y } }"
                 .formatted(hanging, stores.minio(), other);
         try (var cluster =
-                BackedUpHerd.of(stores, repositories, "pgbackrest_method: r1", "pgbackrest_second_method: r2")) {
-            Herd.assertDone(cluster.backup(BackupType.FULL));
+                BackedUpServers.of(stores, repositories, "pgbackrest_method: r1", "pgbackrest_second_method: r2")) {
+            LocalServers.assertDone(cluster.backup(BackupType.FULL));
             stores.signal("STOP");
             String[] segments = {cluster.commitAndSwitch(), cluster.commitAndSwitch(), cluster.commitAndSwitch()};
             cluster.awaitArchived(other, segments);
@@ -95,7 +95,7 @@ final class ArchiveStoresIT {
     @Test
     void aFullQueueDropsWalOnlyForTheRepositoryThatFails() throws Exception {
         var repositories = "pgbackrest_repo: { nfs: { path: %s/nfs } }".formatted(stores.directory);
-        try (var cluster = BackedUpHerd.of(
+        try (var cluster = BackedUpServers.of(
                 stores,
                 repositories,
                 "pgbackrest_second_method: nfs",
@@ -105,7 +105,7 @@ final class ArchiveStoresIT {
                 cluster.awaitArchived(1, cluster.commitAndSwitch());
             }
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file"));
+                    LocalServers.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file"));
             stores.sh("chmod 700 nfs");
             cluster.awaitArchived(2, cluster.commitAndSwitch());
         }
@@ -113,20 +113,20 @@ final class ArchiveStoresIT {
 
     @Test
     void withoutADeclaredLimitWalIsDroppedOnlyWhenItsDiskRunsLow() throws Exception {
-        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_enabled: true")) {
+        try (var cluster = BackedUpServers.of(stores, "pgbackrest_enabled: true")) {
             var home = cluster.primary().home().directory();
             stores.sh("chmod 0 %s/backup && echo 1 16777216 >%1$s/pgbackrest/queue-limit".formatted(home));
             for (var i = 0; i < 4; i++) {
                 cluster.commitAndSwitch();
             }
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(cluster.primary().query("SELECT failed_count > 5 FROM pg_stat_archiver"))
                             .isEqualTo("t"));
             assertThat(cluster.primary().log()).doesNotContain("dropped WAL file");
 
             stores.sh("echo %d 16777216 >%s/pgbackrest/queue-limit".formatted(1L << 60, home));
-            Eventually.asserting(Herd.LIMIT, () -> {
+            Eventually.asserting(LocalServers.LIMIT, () -> {
                 cluster.commitAndSwitch();
                 assertThat(cluster.primary().log()).contains("dropped WAL file");
             });
@@ -135,7 +135,7 @@ final class ArchiveStoresIT {
 
     @Test
     void aFileThatAlwaysFailsDoesNotLiftTheLimitOfTheQueue() throws Exception {
-        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_options: { archive_push_queue_max: 96MiB }")) {
+        try (var cluster = BackedUpServers.of(stores, "pgbackrest_options: { archive_push_queue_max: 96MiB }")) {
             cluster.commitAndSwitch();
             cluster.awaitNoBacklog();
             cluster.primary().execute("INSERT INTO t VALUES (1)");
@@ -148,14 +148,14 @@ final class ArchiveStoresIT {
             cluster.commitAndSwitch();
             cluster.commitAndSwitch();
             Eventually.asserting(
-                    Herd.LIMIT.multipliedBy(3),
+                    LocalServers.LIMIT.multipliedBy(3),
                     () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + next));
         }
     }
 
     @Test
     void aSmallFileAtTheHeadOfTheQueueDoesNotLiftItsLimit() throws Exception {
-        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_options: { archive_push_queue_max: 64MiB }")) {
+        try (var cluster = BackedUpServers.of(stores, "pgbackrest_options: { archive_push_queue_max: 64MiB }")) {
             var home = cluster.primary().home();
             signalArchiver(cluster, "STOP");
             stores.sh("chmod 0 %s/backup && cd %s/pg_wal && echo label >%3$s && touch archive_status/%3$s.ready"
@@ -167,13 +167,13 @@ final class ArchiveStoresIT {
             signalArchiver(cluster, "CONT");
 
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + first));
+                    LocalServers.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + first));
         }
     }
 
     @Test
     void aDirectPushEndsTheAsynchronousOneThatHasTimedOut() throws Exception {
-        try (var cluster = BackedUpHerd.of(
+        try (var cluster = BackedUpServers.of(
                 stores,
                 "pgbackrest_repo: { local: { %s } }".formatted(stores.minio()),
                 "pgbackrest_options: { archive_timeout: 3 }")) {
@@ -184,9 +184,9 @@ final class ArchiveStoresIT {
             signalArchiver(cluster, "CONT");
 
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains(":async")));
+                    LocalServers.LIMIT, () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains(":async")));
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains("--no-archive-async")));
             assertThat(pushers(cluster)).noneMatch(title -> title.contains("archive-push:"));
             stores.signal("CONT");
@@ -196,7 +196,7 @@ final class ArchiveStoresIT {
 
     @Test
     void aFullDiskSuspendsOnlyTheRepositoryOnIt() throws Exception {
-        try (var cluster = BackedUpHerd.of(
+        try (var cluster = BackedUpServers.of(
                 stores, "pgbackrest_repo: { s3: { %s } }".formatted(stores.minio()), "pgbackrest_second_method: s3")) {
             Files.createFile(cluster.files().full());
             var segment = cluster.commitAndSwitch();
@@ -208,35 +208,35 @@ final class ArchiveStoresIT {
 
     @Test
     void theAsynchronousProcessEndsOnceTheServerIsSeenToHaveEnded() throws Exception {
-        try (var cluster = BackedUpHerd.of(stores, "pgbackrest_repo: { local: { %s } }".formatted(stores.minio()))) {
+        try (var cluster = BackedUpServers.of(stores, "pgbackrest_repo: { local: { %s } }".formatted(stores.minio()))) {
             stores.signal("STOP");
             signalArchiver(cluster, "STOP");
             cluster.commitAndSwitch();
             cluster.commitAndSwitch();
             signalArchiver(cluster, "CONT");
             Eventually.asserting(
-                    Herd.LIMIT,
+                    LocalServers.LIMIT,
                     () -> assertThat(stores.sh("cat %s/lock/1/*.lock"
                                     .formatted(cluster.files().directory())))
                             .isNotEmpty());
             Eventually.asserting(
-                    Herd.LIMIT, () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains(":async")));
-            Herd.assertDone(cluster.primary().server().kill());
+                    LocalServers.LIMIT, () -> assertThat(pushers(cluster)).anyMatch(title -> title.contains(":async")));
+            LocalServers.assertDone(cluster.primary().server().kill());
             assertThat(pushers(cluster)).isNotEmpty();
 
-            cluster.primary().server().observe(Herd.LOOK);
-            Eventually.asserting(Herd.LOOK, () -> assertThat(pushers(cluster)).isEmpty());
+            cluster.primary().server().observe(LocalServers.LOOK);
+            Eventually.asserting(LocalServers.LOOK, () -> assertThat(pushers(cluster)).isEmpty());
         }
     }
 
-    private static List<String> pushers(BackedUpHerd cluster) {
+    private static List<String> pushers(BackedUpServers cluster) {
         return ProcessHandle.allProcesses()
                 .map(process -> ServerProcesses.title(process.pid()))
                 .filter(title -> title.contains(cluster.files().directory().toString()))
                 .toList();
     }
 
-    private void signalArchiver(BackedUpHerd cluster, String signal) {
+    private void signalArchiver(BackedUpServers cluster, String signal) {
         stores.sh("kill -s %s %s"
                 .formatted(
                         signal,

@@ -65,7 +65,7 @@ final class TextInBackupsIT {
             var files = new BackrestFiles(Home.below(directory, settings.instance(), List.of()));
             Files.writeString(
                     directory.resolve(i + ".conf"),
-                    files.render(settings, settings.cluster().around().backups().orElseThrow(), directory));
+                    files.render(settings, settings.cluster().sidecars().backups().orElseThrow(), directory));
             script.append(assignment("DECLARED", passphrases.get(i))).append("""
                     echo %1$d | pgbackrest --config="$PWD/%1$d.conf" repo-put file
                     openssl enc -d -aes-256-cbc -md sha1 -pass env:DECLARED -in orders-1/backup/file 2>/dev/null || echo wrong

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.internal.server.ScramVerifier;
 import io.matriarch.agent.postgres.internal.server.SqlStep;
-import io.matriarch.agent.postgres.internal.slot.SlotConvergence;
-import io.matriarch.agent.postgres.internal.slot.SlotConvergence.Slot;
+import io.matriarch.agent.postgres.internal.slot.SlotPlanner;
+import io.matriarch.agent.postgres.internal.slot.SlotPlanner.Slot;
 import io.matriarch.inventory.Inventories;
 import io.matriarch.protocol.agent.Member;
 import io.matriarch.protocol.agent.Secret;
@@ -39,7 +39,7 @@ class ConvergenceTest {
     private static final RoleName APP = new RoleName("app");
 
     private static List<SqlStep> slotSteps(InstanceId self, List<Member> members, List<Slot> present, boolean primary) {
-        return SlotConvergence.plan(self, members, Set.of("pg_test_7", "pg_test_8"), present, primary, false);
+        return SlotPlanner.plan(self, members, Set.of("pg_test_7", "pg_test_8"), present, primary, false);
     }
 
     @Test
@@ -98,7 +98,7 @@ class ConvergenceTest {
     @Test
     void aRoleThatIsAsDeclaredNeedsNothing() {
         var present = present(Optional.of(ScramVerifier.of("secret")));
-        assertThat(RoleConvergence.plan(
+        assertThat(RolePlanner.plan(
                         List.of(Roles.login(APP, 1)),
                         List.of(),
                         Map.of(APP, present),
@@ -110,7 +110,7 @@ class ConvergenceTest {
     @Test
     void anotherPasswordIsSentAsAVerifierOnly() {
         var present = present(Optional.of(ScramVerifier.of("old")));
-        var steps = RoleConvergence.plan(
+        var steps = RolePlanner.plan(
                 List.of(Roles.login(APP, 2)),
                 List.of(),
                 Map.of(APP, present),
@@ -129,11 +129,11 @@ class ConvergenceTest {
             var declared = List.of(Roles.login(APP, 1));
             var passwords = Map.of(APP, new Secret(hash));
             var other = Map.of(APP, present(Optional.of(ScramVerifier.of(hash))));
-            assertThat(statements(RoleConvergence.plan(declared, List.of(), other, passwords, 15)))
+            assertThat(statements(RolePlanner.plan(declared, List.of(), other, passwords, 15)))
                     .containsExactly("ALTER ROLE \"app\" PASSWORD '" + hash + "'");
 
             var same = Map.of(APP, present(Optional.of(hash)));
-            assertThat(RoleConvergence.plan(declared, List.of(), same, passwords, 15))
+            assertThat(RolePlanner.plan(declared, List.of(), same, passwords, 15))
                     .isEmpty();
         }
     }
@@ -153,7 +153,7 @@ class ConvergenceTest {
                 -1,
                 List.of(new RoleName("dbrole_readwrite")),
                 Optional.empty());
-        assertThat(statements(RoleConvergence.plan(List.of(spec), List.of(), Map.of(), Map.of(), 15)).stream()
+        assertThat(statements(RolePlanner.plan(List.of(spec), List.of(), Map.of(), Map.of(), 15)).stream()
                         .map(sql -> sql.replaceAll(" (NO)?(LOGIN|SUPERUSER).*", "")))
                 .containsExactly(
                         "CREATE ROLE \"dbrole_readonly\"",
@@ -170,11 +170,11 @@ class ConvergenceTest {
                 .spec()
                 .settings()
                 .roles();
-        assertThat(statements(RoleConvergence.plan(
+        assertThat(statements(RolePlanner.plan(
                         declared, List.of(), Map.of(APP, member("dbrole_readonly", "old")), Map.of(), 15)))
                 .contains("REVOKE \"old\" FROM \"app\"")
                 .noneMatch(sql -> sql.startsWith("GRANT"));
-        assertThat(statements(RoleConvergence.plan(
+        assertThat(statements(RolePlanner.plan(
                         declared, List.of(), Map.of(APP, member("dbrole_readonly")), Map.of(), 15)))
                 .noneMatch(sql -> sql.startsWith("REVOKE"));
     }
@@ -222,11 +222,11 @@ class ConvergenceTest {
     }
 
     private static List<String> grants(
-            List<RoleSpec> declared, Map<RoleName, RoleConvergence.Present> present, int major) {
+            List<RoleSpec> declared, Map<RoleName, RolePlanner.Present> present, int major) {
         var there = new TreeMap<>(present);
         List.of("dbrole_readonly", "dbrole_readwrite", "dbrole_admin")
                 .forEach(role -> there.put(new RoleName(role), member()));
-        return statements(RoleConvergence.plan(declared, List.of(), there, Map.of(), major));
+        return statements(RolePlanner.plan(declared, List.of(), there, Map.of(), major));
     }
 
     @Test
@@ -236,15 +236,15 @@ class ConvergenceTest {
                 .settings()
                 .roles();
         var ended = Map.of(APP, present(Optional.empty(), List.of(), Instant.EPOCH));
-        assertThat(statements(RoleConvergence.plan(declared, List.of(), ended, Map.of(), 15)))
+        assertThat(statements(RolePlanner.plan(declared, List.of(), ended, Map.of(), 15)))
                 .containsExactly("ALTER ROLE \"app\" VALID UNTIL 'infinity'");
-        assertThat(RoleConvergence.plan(declared, List.of(), Map.of(APP, member()), Map.of(), 15))
+        assertThat(RolePlanner.plan(declared, List.of(), Map.of(APP, member()), Map.of(), 15))
                 .isEmpty();
     }
 
     @Test
     void ourOwnRolesCannotBeDeclared() {
-        assertThat(statements(RoleConvergence.plan(
+        assertThat(statements(RolePlanner.plan(
                         List.of(Roles.login(new RoleName("postgres"), 1)), List.of(), Map.of(), Map.of(), 15)))
                 .singleElement()
                 .asString()
@@ -254,7 +254,7 @@ class ConvergenceTest {
     @Test
     void aDatabaseOfItsOwnEncodingComesFromThePristineTemplate() {
         var spec = new DatabaseSpec(new DatabaseName("app"), Optional.of(APP), Optional.empty(), Optional.of("LATIN1"), Optional.of("C"), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
-        assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(), 15)))
+        assertThat(statements(DatabasePlanner.plan(spec, Map.of(), List.of(), 15)))
                 .containsExactly("CREATE DATABASE \"app\" OWNER \"app\" TEMPLATE \"template0\" ENCODING 'LATIN1'"
                         + " LC_COLLATE 'C' LC_CTYPE 'C' CONNECTION LIMIT -1");
     }
@@ -262,7 +262,7 @@ class ConvergenceTest {
     @Test
     void aDatabaseThatIsThereIsOnlyAltered() {
         var spec = new DatabaseSpec(new DatabaseName("app"), Optional.of(APP), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
-        var there = new DatabaseConvergence.Present(
+        var there = new DatabasePlanner.Present(
                 new RoleName("postgres"),
                 5,
                 true,
@@ -273,7 +273,7 @@ class ConvergenceTest {
                 new TreeMap<>(),
                 "UTF8",
                 "pg_default");
-        assertThat(statements(DatabaseConvergence.plan(spec, Map.of(spec.name(), there), List.of(), 15)))
+        assertThat(statements(DatabasePlanner.plan(spec, Map.of(spec.name(), there), List.of(), 15)))
                 .containsExactly(
                         "ALTER DATABASE \"app\" OWNER TO \"app\"", "ALTER DATABASE \"app\" CONNECTION LIMIT -1");
     }
@@ -281,7 +281,7 @@ class ConvergenceTest {
     @Test
     void aDatabaseSortsAsDeclaredAndMayBeATemplate() {
         var spec = database("{ name: forms, lc_collate: C, lc_ctype: en_US.UTF-8, is_template: true }");
-        assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(), 15)))
+        assertThat(statements(DatabasePlanner.plan(spec, Map.of(), List.of(), 15)))
                 .containsExactly(
                         "CREATE DATABASE \"forms\" TEMPLATE \"template0\" LC_COLLATE 'C' LC_CTYPE 'en_US.UTF-8'"
                                 + " CONNECTION LIMIT -1",
@@ -299,12 +299,12 @@ class ConvergenceTest {
                 .spec()
                 .settings();
         var spec = settings.databases().getFirst();
-        assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(replicator), 15)))
+        assertThat(statements(DatabasePlanner.plan(spec, Map.of(), List.of(replicator), 15)))
                 .contains(
                         "GRANT CONNECT ON DATABASE \"shop\" TO \"replicator\", \"dbuser_dba\", \"watcher\"",
                         "REVOKE CONNECT ON DATABASE \"shop\" FROM PUBLIC");
 
-        var there = new DatabaseConvergence.Present(
+        var there = new DatabasePlanner.Present(
                 replicator,
                 -1,
                 false,
@@ -315,13 +315,13 @@ class ConvergenceTest {
                 new TreeMap<>(),
                 "UTF8",
                 "pg_default");
-        assertThat(DatabaseConvergence.plan(spec, Map.of(spec.name(), there), List.of(replicator), 15))
+        assertThat(DatabasePlanner.plan(spec, Map.of(spec.name(), there), List.of(replicator), 15))
                 .isEmpty();
     }
 
     @Test
     void aDatabaseSortsByAnotherProviderWhereThatIsDeclared() {
-        assertThat(statements(DatabaseConvergence.plan(
+        assertThat(statements(DatabasePlanner.plan(
                         database("{ name: app, locale_provider: icu, icu_locale: en-US }"), Map.of(), List.of(), 15)))
                 .containsExactly("CREATE DATABASE \"app\" TEMPLATE \"template0\" LOCALE_PROVIDER ICU"
                         + " ICU_LOCALE 'en-US' CONNECTION LIMIT -1");
@@ -333,15 +333,15 @@ class ConvergenceTest {
                 + " icu_locale: en, icu_rules: \"&V << 'w' << x\" }");
         var made = "CREATE DATABASE \"app\" TEMPLATE \"template0\" LOCALE_PROVIDER ICU ICU_LOCALE 'en'";
 
-        assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(), 16)))
+        assertThat(statements(DatabasePlanner.plan(spec, Map.of(), List.of(), 16)))
                 .containsExactly(made + " ICU_RULES '&V << ''w'' << x' TABLESPACE \"fast disk\" STRATEGY FILE_COPY"
                         + " CONNECTION LIMIT -1");
-        assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(), 15)))
+        assertThat(statements(DatabasePlanner.plan(spec, Map.of(), List.of(), 15)))
                 .startsWith(made + " TABLESPACE \"fast disk\" STRATEGY FILE_COPY CONNECTION LIMIT -1")
                 .last()
                 .asString()
                 .contains("icu_rules requires PostgreSQL 16 or later");
-        assertThat(statements(DatabaseConvergence.plan(spec, Map.of(), List.of(), 14)))
+        assertThat(statements(DatabasePlanner.plan(spec, Map.of(), List.of(), 14)))
                 .startsWith(made + " TABLESPACE \"fast disk\" CONNECTION LIMIT -1");
     }
 
@@ -349,14 +349,14 @@ class ConvergenceTest {
     void whatIsAbsentInANewDatabaseIsDroppedUnlessSomethingDependsOnIt() {
         var spec = database("{ name: shop, schemas: [a, { name: b, state: absent }],"
                 + " extensions: [{ name: hstore, state: absent }, { name: ltree, state: absent }] }");
-        var there = new DatabaseConvergence.Inside(
+        var there = new DatabasePlanner.Inside(
                 new TreeMap<>(Map.of("b", new RoleName("postgres"))), List.of("ltree", "hstore", "plpgsql"));
-        assertThat(statements(DatabaseConvergence.planDrops(spec, there)))
+        assertThat(statements(DatabasePlanner.planDrops(spec, there)))
                 .containsExactly(
                         "DROP EXTENSION IF EXISTS \"ltree\"",
                         "DROP EXTENSION IF EXISTS \"hstore\"",
                         "DROP SCHEMA IF EXISTS \"b\"");
-        assertThat(statements(DatabaseConvergence.planInside(spec, there)))
+        assertThat(statements(DatabasePlanner.planInside(spec, there)))
                 .containsExactly("CREATE SCHEMA IF NOT EXISTS \"a\"");
     }
 
@@ -386,23 +386,23 @@ class ConvergenceTest {
                 .getFirst();
     }
 
-    private static RoleConvergence.Present member(String... groups) {
+    private static RolePlanner.Present member(String... groups) {
         return granted(
                 Stream.of(groups).map(group -> Grant.of(new RoleName(group))).toArray(Grant[]::new));
     }
 
-    private static RoleConvergence.Present granted(Grant... grants) {
+    private static RolePlanner.Present granted(Grant... grants) {
         return present(Optional.empty(), List.of(grants), RoleDetails.FOREVER);
     }
 
-    private static RoleConvergence.Present present(Optional<String> verifier) {
+    private static RolePlanner.Present present(Optional<String> verifier) {
         return present(verifier, List.of(), RoleDetails.FOREVER);
     }
 
-    private static RoleConvergence.Present present(Optional<String> verifier, List<Grant> grants, Instant validUntil) {
+    private static RolePlanner.Present present(Optional<String> verifier, List<Grant> grants, Instant validUntil) {
         var byRole = new TreeMap<RoleName, Grant>();
         grants.forEach(grant -> byRole.put(grant.role(), grant));
-        return new RoleConvergence.Present(
+        return new RolePlanner.Present(
                 true,
                 false,
                 false,

@@ -3,7 +3,7 @@ package io.matriarch.agent.postgres.internal.extension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.ExtensionInstaller;
-import io.matriarch.agent.postgres.Herd;
+import io.matriarch.agent.postgres.LocalServers;
 import io.matriarch.agent.postgres.LocalPostgres;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Programs;
@@ -43,17 +43,17 @@ class ExtensionsIT {
                 .spec()
                 .settings();
         var troubles = new CopyOnWriteArrayList<Optional<String>>();
-        try (var herd = Herd.of(1, "", declared, new TreeMap<>());
+        try (var herd = LocalServers.of(1, "", declared, new TreeMap<>());
                 var installer = ExtensionInstaller.start(herd.member(1).home().directory(), troubles::add)) {
             var leader = herd.member(1);
-            Herd.assertDone(leader.server().initialize(_ -> {}));
-            Herd.assertDone(leader.server().startPrimary());
-            Herd.awaitState(leader, ServerState.RUNNING);
+            LocalServers.assertDone(leader.server().initialize(_ -> {}));
+            LocalServers.assertDone(leader.server().startPrimary());
+            LocalServers.awaitState(leader, ServerState.RUNNING);
             var started = leader.query("SELECT pg_postmaster_start_time()");
             try (var server = new LocalPostgres(
                     leader.home(),
                     leader.settings(),
-                    Herd.account(),
+                    LocalServers.account(),
                     installer,
                     Ticker.system(),
                     Pause.real(),
@@ -61,9 +61,9 @@ class ExtensionsIT {
                 server.adopt();
                 server.order(new ToAgent.ChangeCatalog(
                         CatalogOrder.opened(Instant.EPOCH, CatalogOrder.Cause.APPLY, List.of()),
-                        declared.contentsMark()));
+                        declared.databaseObjectsDigest()));
                 assertThat(server.converge()).isInstanceOf(Outcome.Failed.class);
-                assertThat(server.observe(Herd.LOOK).parameters().flatMap(ParameterReport::contents))
+                assertThat(server.observe(LocalServers.LOOK).parameters().flatMap(ParameterReport::contents))
                         .as("nobody is told that it is missing while it may come")
                         .isEmpty();
 
@@ -78,7 +78,7 @@ class ExtensionsIT {
                                 failed -> assertThat(failed.why())
                                         .startsWith("extension nosuch in shop: ")
                                         .doesNotContain(name));
-                assertThat(server.observe(Herd.LOOK)
+                assertThat(server.observe(LocalServers.LOOK)
                                 .parameters()
                                 .flatMap(ParameterReport::contents)
                                 .orElseThrow()
@@ -99,7 +99,7 @@ class ExtensionsIT {
                 .toList();
         assertThat(apt.commands().run(command, PATIENCE))
                 .isInstanceOfSatisfying(
-                        ProgramRunner.Ran.Exited.class,
+                        ProgramRunner.Result.Exited.class,
                         ran -> assertThat(ran.succeeded()).as(ran.errors()).isTrue());
     }
 }

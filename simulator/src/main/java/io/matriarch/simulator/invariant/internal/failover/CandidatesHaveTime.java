@@ -7,17 +7,17 @@ import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.SwitchoverAbandoned;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.JournalRead;
-import io.matriarch.simulator.history.Happening.KeyGone;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.JournalRead;
+import io.matriarch.simulator.history.TraceEvent.KeyGone;
 import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Decisions;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.DecisionTiming;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,10 +40,10 @@ public final class CandidatesHaveTime implements Checker {
 
     private static final long A_MOMENT_AGO_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private final Scene scene;
+    private final ObservedState observed;
     private final Disks disks;
-    private final Verdicts verdicts;
-    private final Decisions decisions;
+    private final Findings findings;
+    private final DecisionTiming decisions;
 
     /** When each orchestrator's actor last started, without any reports. */
     private final Map<String, Long> begun = new HashMap<>();
@@ -52,28 +52,28 @@ public final class CandidatesHaveTime implements Checker {
     private final Map<String, Long> ledUntil = new HashMap<>();
     private Optional<FailoverStarted> startedByAgent = Optional.empty();
 
-    public CandidatesHaveTime(Scene scene, Disks disks, Verdicts verdicts) {
-        this.scene = scene;
+    public CandidatesHaveTime(ObservedState observed, Disks disks, Findings findings) {
+        this.observed = observed;
         this.disks = disks;
-        this.verdicts = verdicts;
-        this.decisions = new Decisions(scene);
+        this.findings = findings;
+        this.decisions = new DecisionTiming(observed);
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        switch (happening) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
             case JournalRead(var orchestrator) -> begun.put(orchestrator, atNanos);
             case BecameWritable became -> writableSince.put(became.instance(), atNanos);
             case KeyGone(var holder, var _, var _) -> ledUntil.put(holder, atNanos);
-            case Happening.CeasedToBeWritable(var leader, var _) -> ledUntil.put(leader.value(), atNanos);
+            case TraceEvent.CeasedToBeWritable(var leader, var _) -> ledUntil.put(leader.value(), atNanos);
             case EventPersisted persisted -> {
                 decisions.on(atNanos, persisted.event());
                 if (persisted.event() instanceof FailoverStarted started
-                        && persisted.persistenceId().equals(Happening.AGENTS)) {
+                        && persisted.persistenceId().equals(TraceEvent.AGENTS)) {
                     startedByAgent = Optional.of(started);
                 } else if ((persisted.event() instanceof FailoverAbandoned aborted && !isDuplicate(aborted))
                         || persisted.event() instanceof SwitchoverAbandoned) {
-                    scene.journal().ifPresent(state -> judge(atNanos, persisted.writer(), state));
+                    observed.journal().ifPresent(state -> judge(atNanos, persisted.writer(), state));
                 }
             }
             default -> {}
@@ -91,7 +91,7 @@ public final class CandidatesHaveTime implements Checker {
 
     private void judge(long atNanos, String writer, ClusterState state) {
         var candidate = state.change().flatMap(CandidatesHaveTime::awaited);
-        if (candidate.isEmpty() || decisions.isUntimely(atNanos)) {
+        if (candidate.isEmpty() || decisions.isClockUnreliable(atNanos)) {
             return;
         }
         if (leadsSince(state, candidate.get()) < decisions.lastNanos() - SAID_NANOS
@@ -118,35 +118,35 @@ public final class CandidatesHaveTime implements Checker {
     }
 
     private long leadsSince(ClusterState state, InstanceId candidate) {
-        return scene.isHolder(candidate)
-                        && scene.keyEpoch().equals(state.epoch())
-                        && scene.writable().contains(candidate)
+        return observed.isHolder(candidate)
+                        && observed.keyEpoch().equals(state.epoch())
+                        && observed.writable().contains(candidate)
                 ? writableSince.getOrDefault(candidate, Long.MAX_VALUE)
                 : Long.MAX_VALUE;
     }
 
     /** Its agent may not reach its server, or repeated packet loss may delay its report by seconds. */
     private boolean canSay(long atNanos, InstanceId candidate) {
-        return scene.troubles().felt(atNanos, SAID_NANOS).stream()
-                .noneMatch(trouble -> trouble.hits(candidate) || trouble.fault() instanceof Fault.NetworkLossy);
+        return observed.faults().active(atNanos, SAID_NANOS).stream()
+                .noneMatch(injected -> injected.hits(candidate) || injected.fault() instanceof Fault.NetworkLossy);
     }
 
     private boolean hasJustBegun(String writer) {
-        return scene.hearsay().orchestratorsOf(writer).stream()
+        return observed.receivedReports().orchestratorsOf(writer).stream()
                 .allMatch(by -> decisions.lastNanos() - begun.getOrDefault(by, 0L) < LEAST_NANOS);
     }
 
     private boolean isAlone(ClusterState state, InstanceId candidate) {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(candidate))
-                .noneMatch(id -> scene.isHolder(id)
-                        || scene.writable().contains(id)
+                .noneMatch(id -> observed.isHolder(id)
+                        || observed.writable().contains(id)
                         || decisions.lastNanos() - ledUntil.getOrDefault(id.value(), -A_MOMENT_AGO_NANOS)
                                 < A_MOMENT_AGO_NANOS
                         || !disks.end(candidate).isAtLeast(disks.end(id)));
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.NO_FLAPPING, atNanos, what);
+        findings.violated(Invariant.NO_FLAPPING, atNanos, what);
     }
 }

@@ -52,7 +52,7 @@ record Election(
     }
 
     /** A standby that had all of the primary's WAL and could have been promoted at once. */
-    Optional<InstanceId> heir() {
+    Optional<InstanceId> successor() {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()) && !tried.contains(id))
                 .filter(id -> !isOnAnOlderTimeline(id) && objection(id).isEmpty() && surelyThere.test(id))
@@ -132,7 +132,7 @@ record Election(
         if (instance.isEmpty() || server.isEmpty()) {
             return Optional.of("it had not reported");
         }
-        if (!Declared.toLead(instance.get().spec())
+        if (!Declared.mayBePromoted(instance.get().spec())
                 || instance.get().membership() == Membership.EXPECTED
                 || instance.get().task().isPresent()) {
             return Optional.of("it was %s, declared %s, with task %s"

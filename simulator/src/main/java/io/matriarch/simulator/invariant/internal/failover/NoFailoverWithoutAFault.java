@@ -13,14 +13,14 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Terms;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.ExpectedTimings;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -35,12 +35,12 @@ public final class NoFailoverWithoutAFault implements Checker {
     /** The effects of a fault can last this long, over several attempts. */
     private static final Duration AFTERMATH = Duration.ofSeconds(30);
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final long graceNanos;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final long restartNanos;
-    private Optional<Long> givenUpNanos = Optional.empty();
+    private Optional<Long> abortedNanos = Optional.empty();
 
     /**
      * The last epoch in which standbys were detached while several of them had faults. That failover has to finish,
@@ -51,31 +51,31 @@ public final class NoFailoverWithoutAFault implements Checker {
     /**
      * @param rto the bound on an outage: a failover that takes longer is another invariant's matter
      */
-    public NoFailoverWithoutAFault(Scene scene, Verdicts verdicts, Duration rto) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public NoFailoverWithoutAFault(ObservedState observed, Findings findings, Duration rto) {
+        this.observed = observed;
+        this.findings = findings;
         this.graceNanos = Math.max(rto.toNanos(), AFTERMATH.toNanos());
-        this.patienceNanos = Terms.of(rto).silence().toNanos();
-        this.restartNanos = Terms.of(rto).restart().toNanos();
+        this.timeoutNanos = ExpectedTimings.of(rto).silence().toNanos();
+        this.restartNanos = ExpectedTimings.of(rto).restart().toNanos();
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof EventPersisted persisted && isGivenUp(persisted.event())) {
-            givenUpNanos = Optional.of(atNanos);
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof EventPersisted persisted && isAborted(persisted.event())) {
+            abortedNanos = Optional.of(atNanos);
         }
-        if (happening instanceof EventPersisted persisted
+        if (traceEvent instanceof EventPersisted persisted
                 && persisted.event() instanceof RevocationStarted revoked
-                && isDeserted(atNanos, Optional.of(revoked.from()))) {
+                && hasLostStandbys(atNanos, Optional.of(revoked.from()))) {
             deserted = Optional.of(revoked.epoch());
         }
-        if (happening instanceof EventPersisted persisted
+        if (traceEvent instanceof EventPersisted persisted
                 && persisted.event() instanceof FailoverStarted started
                 && !started.from().equals(Optional.of(started.to()))
                 && !isOrdered(atNanos)
                 && !deserted.equals(Optional.of(started.epoch()))
                 && !isCaused(atNanos, started.from())) {
-            verdicts.violated(
+            findings.violated(
                     Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                     atNanos,
                     "%s replaces %s, which no fault affected: %s"
@@ -83,11 +83,11 @@ public final class NoFailoverWithoutAFault implements Checker {
                                     started.to(),
                                     started.from().map(InstanceId::value).orElse("no instance"),
                                     started.reason()));
-        } else if (happening instanceof EventPersisted persisted
+        } else if (traceEvent instanceof EventPersisted persisted
                 && persisted.event() instanceof LeaderSuspected suspected
                 && !isOrdered(atNanos)
-                && !mayLookUnwell(atNanos)) {
-            verdicts.violated(
+                && !mayLookUnhealthy(atNanos)) {
+            findings.violated(
                     Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                     atNanos,
                     "%s is suspected although no fault affected it".formatted(suspected.leader()));
@@ -95,32 +95,32 @@ public final class NoFailoverWithoutAFault implements Checker {
     }
 
     /** An aborted change may have stopped the primary, so a failover has to follow. */
-    private boolean isGivenUp(ClusterEvent event) {
+    private boolean isAborted(ClusterEvent event) {
         return event instanceof SwitchoverAbandoned
                 || event instanceof FailoverAbandoned
                 || (event instanceof MajorUpgradeAdvanced next
                         && next.phase() == UpgradePhase.CLOSING
-                        && scene.journal()
+                        && observed.journal()
                                 .flatMap(ClusterState::majorUpgrade)
                                 .filter(upgrade -> upgrade.phase() == UpgradePhase.STOPPING)
                                 .isPresent());
     }
 
     /** A fault on any host counts: a suspicion is harmless, and another host's fault can affect a new primary. */
-    private boolean mayLookUnwell(long atNanos) {
-        return scene.troubles().all().stream()
-                .filter(trouble -> isFelt(trouble, atNanos))
-                .anyMatch(trouble -> trouble.fault() instanceof Fault.OnNodes
+    private boolean mayLookUnhealthy(long atNanos) {
+        return observed.faults().all().stream()
+                .filter(injected -> isRelevant(injected, atNanos))
+                .anyMatch(injected -> injected.fault() instanceof Fault.OnNodes
                         // Agents disconnect the first orchestrator, which needs time to reconnect.
-                        || trouble.fault() instanceof Fault.TwoOrchestrators
-                        || trouble.fault() instanceof Fault.OrchestratorsCutFromHosts
-                        || trouble.fault() instanceof Fault.OldAgent
-                        || isAReason(trouble, Optional.empty()));
+                        || injected.fault() instanceof Fault.TwoOrchestrators
+                        || injected.fault() instanceof Fault.OrchestratorsCutFromHosts
+                        || injected.fault() instanceof Fault.OldAgent
+                        || isAReason(injected, Optional.empty()));
     }
 
     private boolean isOrdered(long atNanos) {
-        return givenUpNanos.filter(at -> atNanos - at <= graceNanos).isPresent()
-                || scene.troubles().orders().stream()
+        return abortedNanos.filter(at -> atNanos - at <= graceNanos).isPresent()
+                || observed.faults().commands().stream()
                         .anyMatch(order -> mayEndALeadership(order.command(), atNanos - order.atNanos())
                                 && atNanos - order.atNanos() <= graceNanos);
     }
@@ -131,7 +131,7 @@ public final class NoFailoverWithoutAFault implements Checker {
             case ClusterCommand.Failover _, ClusterCommand.Switchover _, ClusterCommand.Restore _ -> true;
             // The primary may be in the middle of a restart that no longer counts as one.
             case ClusterCommand.Abort _ ->
-                scene.troubles().orders().stream().anyMatch(order -> order.command() instanceof ClusterCommand.Restart);
+                observed.faults().commands().stream().anyMatch(order -> order.command() instanceof ClusterCommand.Restart);
             case ClusterCommand.Restart _ -> agoNanos >= restartNanos;
             case ClusterCommand.Apply _,
                     ClusterCommand.AddInstance _,
@@ -156,68 +156,68 @@ public final class NoFailoverWithoutAFault implements Checker {
     }
 
     private boolean isCaused(long atNanos, Optional<InstanceId> leader) {
-        return isDeserted(atNanos, leader)
-                || scene.troubles().all().stream()
-                        .anyMatch(trouble -> isFelt(trouble, atNanos)
-                                && isAReason(trouble, leader)
-                                && !isToBeSatOut(trouble, atNanos));
+        return hasLostStandbys(atNanos, leader)
+                || observed.faults().all().stream()
+                        .anyMatch(injected -> isRelevant(injected, atNanos)
+                                && isAReason(injected, leader)
+                                && !isTransient(injected, atNanos));
     }
 
     /** A short hang of the server or its commits is no reason for a failover in async mode. */
-    private boolean isToBeSatOut(Trouble trouble, long atNanos) {
-        if (trouble.fault() instanceof Fault.Restart) {
-            return atNanos - trouble.beganNanos() < restartNanos;
+    private boolean isTransient(InjectedFault injected, long atNanos) {
+        if (injected.fault() instanceof Fault.Restart) {
+            return atNanos - injected.beganNanos() < restartNanos;
         }
-        var mayPass = trouble.fault() instanceof Fault.PostmasterHung
-                || trouble.fault() instanceof Fault.FsyncStalled
-                || trouble.fault() instanceof Fault.ConnectionsExhausted;
+        var mayPass = injected.fault() instanceof Fault.PostmasterHung
+                || injected.fault() instanceof Fault.FsyncStalled
+                || injected.fault() instanceof Fault.ConnectionsExhausted;
         return mayPass
-                && Math.min(atNanos, trouble.endedNanos()) - trouble.beganNanos() < patienceNanos
-                && scene.journal().filter(ClusterState::isQuorum).isEmpty()
-                && scene.troubles().all().stream().noneMatch(other -> other.fault() instanceof Fault.DurabilityChanged);
+                && Math.min(atNanos, injected.endedNanos()) - injected.beganNanos() < timeoutNanos
+                && observed.journal().filter(ClusterState::isQuorum).isEmpty()
+                && observed.faults().all().stream().noneMatch(other -> other.fault() instanceof Fault.DurabilityChanged);
     }
 
     /**
      * In quorum mode a primary cannot commit without standbys. If several have faults, it looks as if the primary were
      * isolated.
      */
-    private boolean isDeserted(long atNanos, Optional<InstanceId> leader) {
-        return scene.journal().filter(ClusterState::isQuorum).stream()
+    private boolean hasLostStandbys(long atNanos, Optional<InstanceId> leader) {
+        return observed.journal().filter(ClusterState::isQuorum).stream()
                         .flatMap(state -> state.instances().keySet().stream())
                         .filter(other -> !leader.equals(Optional.of(other)))
-                        .filter(other -> scene.troubles().all().stream()
-                                .anyMatch(trouble -> mayKeepFromStreaming(trouble, other) && isFelt(trouble, atNanos)))
+                        .filter(other -> observed.faults().all().stream()
+                                .anyMatch(injected -> mayKeepFromStreaming(injected, other) && isRelevant(injected, atNanos)))
                         .count()
                 > 1;
     }
 
     /** WAL that is removed from the primary affects every standby that reconnects. */
-    private static boolean mayKeepFromStreaming(Trouble trouble, InstanceId standby) {
-        return trouble.hits(standby) || trouble.fault() instanceof Fault.WalRemoved;
+    private static boolean mayKeepFromStreaming(InjectedFault injected, InstanceId standby) {
+        return injected.hits(standby) || injected.fault() instanceof Fault.WalRemoved;
     }
 
     /** A fault that occurred while no decision was possible stays relevant until the grace period after that time. */
-    private boolean isFelt(Trouble trouble, long atNanos) {
-        return trouble.isFelt(atNanos, graceNanos)
-                || scene.troubles().all().stream()
-                        .filter(NoFailoverWithoutAFault::letsNobodyAct)
-                        .filter(pause -> pause.isFelt(atNanos, graceNanos))
-                        .anyMatch(pause -> trouble.beganNanos() <= pause.endedNanos()
-                                && trouble.isFelt(Math.max(trouble.beganNanos(), pause.beganNanos()), graceNanos));
+    private boolean isRelevant(InjectedFault injected, long atNanos) {
+        return injected.wasActive(atNanos, graceNanos)
+                || observed.faults().all().stream()
+                        .filter(NoFailoverWithoutAFault::blocksDecisions)
+                        .filter(pause -> pause.wasActive(atNanos, graceNanos))
+                        .anyMatch(pause -> injected.beganNanos() <= pause.endedNanos()
+                                && injected.wasActive(Math.max(injected.beganNanos(), pause.beganNanos()), graceNanos));
     }
 
     /** A suspicion needs a running orchestrator and a writable journal. */
-    private static boolean letsNobodyAct(Trouble trouble) {
-        return trouble.fault() instanceof Fault.JournalDown
-                || trouble.fault() instanceof Fault.OrchestratorCrashed
-                || trouble.fault() instanceof Fault.OrchestratorCrashedAfterPersist;
+    private static boolean blocksDecisions(InjectedFault injected) {
+        return injected.fault() instanceof Fault.JournalDown
+                || injected.fault() instanceof Fault.OrchestratorCrashed
+                || injected.fault() instanceof Fault.OrchestratorCrashedAfterPersist;
     }
 
-    private static boolean isAReason(Trouble trouble, Optional<InstanceId> leader) {
-        return switch (trouble.fault()) {
+    private static boolean isAReason(InjectedFault injected, Optional<InstanceId> leader) {
+        return switch (injected.fault()) {
             // The WAL sender runs on the primary.
             case Fault.WalSenderHung _ -> true;
-            case Fault.OnNodes _ -> leader.filter(trouble::hits).isPresent();
+            case Fault.OnNodes _ -> leader.filter(injected::hits).isPresent();
             case Fault.NetworkLossy _,
                     Fault.NetworkSlow _,
                     Fault.EtcdFrozen _,

@@ -8,14 +8,14 @@ import io.matriarch.protocol.event.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.DataReplaced;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.ServerEnded;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.DataReplaced;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.ServerEnded;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,29 +34,29 @@ public final class NoFlapping implements Checker {
     private static final long SETTLING_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int MOST_REPETITIONS = 3;
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private Optional<OperationId> promoted = Optional.empty();
-    private final List<Reign> reigns = new ArrayList<>();
+    private final List<Term> terms = new ArrayList<>();
     private final Map<InstanceId, Integer> ends = new TreeMap<>();
     private final Map<InstanceId, Integer> replacements = new TreeMap<>();
     private int changes;
     private boolean explained;
 
-    private record Reign(InstanceId leader, long sinceNanos) {}
+    private record Term(InstanceId leader, long sinceNanos) {}
 
-    public NoFlapping(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public NoFlapping(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof EventPersisted event) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof EventPersisted event) {
             onEvent(atNanos, event.event());
-        } else if (happening instanceof ServerEnded(var instance, var why)) {
+        } else if (traceEvent instanceof ServerEnded(var instance, var why)) {
             count(atNanos, ends, instance, "PostgreSQL exited on", why);
-        } else if (happening instanceof DataReplaced(var instance, var how, var _)) {
+        } else if (traceEvent instanceof DataReplaced(var instance, var how, var _)) {
             count(atNanos, replacements, instance, "the data directory was replaced on", how);
         }
     }
@@ -79,37 +79,37 @@ public final class NoFlapping implements Checker {
     private void lead(long atNanos, InstanceId leader) {
         changes++;
         var stirs = 1
-                + 2 * scene.troubles().all().size()
-                + scene.troubles().orders().size();
+                + 2 * observed.faults().all().size()
+                + observed.faults().commands().size();
         if (changes > stirs) {
             violated(
                     atNanos,
                     "leader change number %d after only %d faults and %d commands"
                             .formatted(
                                     changes,
-                                    scene.troubles().all().size(),
-                                    scene.troubles().orders().size()));
+                                    observed.faults().all().size(),
+                                    observed.faults().commands().size()));
         }
-        var size = reigns.size();
-        if (size >= 2 && reigns.get(size - 2).leader().equals(leader)) {
-            var between = reigns.get(size - 1);
+        var size = terms.size();
+        if (size >= 2 && terms.get(size - 2).leader().equals(leader)) {
+            var between = terms.get(size - 1);
             var quick = atNanos - between.sinceNanos() < BACK_AND_FORTH_NANOS;
             if (quick
                     && !explained
                     && !between.leader().equals(leader)
-                    && scene.troubles().lastStirNanos() < between.sinceNanos() - SETTLING_NANOS) {
+                    && observed.faults().lastDisturbanceNanos() < between.sinceNanos() - SETTLING_NANOS) {
                 violated(
                         atNanos,
                         "%s is the leader again %d ms after %s took over, without a cause"
                                 .formatted(leader, (atNanos - between.sinceNanos()) / 1_000_000, between.leader()));
             }
         }
-        reigns.add(new Reign(leader, atNanos));
+        terms.add(new Term(leader, atNanos));
     }
 
     private void count(long atNanos, Map<InstanceId, Integer> counts, InstanceId instance, String what, String why) {
-        var healed = scene.healedNanos();
-        if (healed == Scene.NEVER || atNanos < healed + SETTLING_NANOS) {
+        var healed = observed.healedNanos();
+        if (healed == ObservedState.NEVER || atNanos < healed + SETTLING_NANOS) {
             return;
         }
         var times = counts.merge(instance, 1, Integer::sum);
@@ -119,6 +119,6 @@ public final class NoFlapping implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.NO_FLAPPING, atNanos, what);
+        findings.violated(Invariant.NO_FLAPPING, atNanos, what);
     }
 }

@@ -4,13 +4,13 @@ import io.matriarch.simulator.sla.RtoExclusion;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Troubles;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.FaultLog;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Truth;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.sla.Outages;
 import io.matriarch.simulator.sla.UsualOutage;
@@ -25,38 +25,38 @@ import java.util.Optional;
  */
 public final class OutageWithinRto implements Checker {
 
-    private final Troubles troubles;
+    private final FaultLog faultLog;
     private final Outages outages;
-    private final Verdicts verdicts;
+    private final Findings findings;
     private final Bounds bounds;
     private final boolean usual;
 
     /** @param usual whether settings and latencies are the defaults, for which each fault's outage is known */
-    public OutageWithinRto(Troubles troubles, Verdicts verdicts, Bounds bounds, boolean usual) {
-        this.troubles = troubles;
-        this.outages = new Outages(troubles);
-        this.verdicts = verdicts;
+    public OutageWithinRto(FaultLog faultLog, Findings findings, Bounds bounds, boolean usual) {
+        this.faultLog = faultLog;
+        this.outages = new Outages(faultLog);
+        this.findings = findings;
         this.bounds = bounds;
         this.usual = usual;
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        outages.on(atNanos, happening);
+    public void on(long atNanos, TraceEvent traceEvent) {
+        outages.on(atNanos, traceEvent);
     }
 
     @Override
-    public void end(long atNanos, Truth truth) {
+    public void end(long atNanos, FinalState finalState) {
         outages.end(atNanos);
         var most = most();
         for (var outage : outages.all()) {
             if (isExempt(outage)) {
-                verdicts.excused(Invariant.OUTAGE_WITHIN_RTO, Exemption.ORCHESTRATOR_RETURNED.reason());
+                findings.exempted(Invariant.OUTAGE_WITHIN_RTO, Exemption.ORCHESTRATOR_RETURNED.reason());
             } else if (exceedsRto(outage)) {
                 violated(outage, "pg_rto is " + bounds.rto().toMillis());
             } else if (outage.excluded().filter(RtoExclusion.NO_SYNCHRONOUS_STANDBY.reason()::equals).isEmpty()
@@ -76,9 +76,9 @@ public final class OutageWithinRto implements Checker {
     /** If an orchestrator returns during an outage, the time before and the time after its return are each held to {@code pg_rto}. */
     private boolean isExempt(Outage outage) {
         return exceedsRto(outage)
-                && troubles.all().stream()
-                        .filter(trouble -> trouble.fault() instanceof Fault.Unattended
-                                && !(trouble.fault() instanceof Fault.OrchestratorsBack))
+                && faultLog.all().stream()
+                        .filter(injected -> injected.fault() instanceof Fault.Unattended
+                                && !(injected.fault() instanceof Fault.OrchestratorsBack))
                         .map(absence -> Duration.ofNanos(absence.endedNanos() - outage.beganNanos()))
                         .anyMatch(before -> before.compareTo(bounds.rto()) <= 0
                                 && outage.total().minus(before).compareTo(bounds.rto()) <= 0);
@@ -86,10 +86,10 @@ public final class OutageWithinRto implements Checker {
 
     /** The limit for the trial's only fault; empty if there were others, or it has no limit. */
     private Optional<Duration> most() {
-        var faults = new ArrayList<>(troubles.all());
+        var faults = new ArrayList<>(faultLog.all());
         if (usual && faults.size() == 2) {
-            faults.removeIf(trouble -> trouble.fault() instanceof Fault.DurabilityChanged);
-            if (!faults.stream().allMatch(trouble -> harmless(trouble.fault()))) {
+            faults.removeIf(injected -> injected.fault() instanceof Fault.DurabilityChanged);
+            if (!faults.stream().allMatch(injected -> harmless(injected.fault()))) {
                 return Optional.empty();
             }
         }
@@ -112,7 +112,7 @@ public final class OutageWithinRto implements Checker {
     }
 
     private void violated(Outage outage, String bound) {
-        verdicts.violated(
+        findings.violated(
                 Invariant.OUTAGE_WITHIN_RTO,
                 outage.beganNanos() + outage.total().toNanos(),
                 "no write succeeded for %d ms after %s; %s ms"

@@ -3,13 +3,13 @@ package io.matriarch.simulator.invariant.internal.failover;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.ServerEnded;
-import io.matriarch.simulator.history.Happening.WorkBegun;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.ServerEnded;
+import io.matriarch.simulator.history.TraceEvent.WorkBegun;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -19,27 +19,27 @@ import java.util.TreeSet;
 /** No two promotions by agents get the same timeline number: PostgreSQL, and the choice of a candidate, tell histories apart by it. */
 public final class PromotionsShareNoTimeline implements Checker {
 
-    private final Verdicts verdicts;
+    private final Findings findings;
     private final Set<InstanceId> promoting = new TreeSet<>();
     private final Set<BecameWritable> seen = new HashSet<>();
     private final Map<Timeline, BecameWritable> promotions = new TreeMap<>();
 
-    public PromotionsShareNoTimeline(Verdicts verdicts) {
-        this.verdicts = verdicts;
+    public PromotionsShareNoTimeline(Findings findings) {
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof WorkBegun(var instance, ServerWork.Promote _, var _)) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof WorkBegun(var instance, ServerWork.Promote _, var _)) {
             promoting.add(instance);
-        } else if (happening instanceof ServerEnded ended) {
+        } else if (traceEvent instanceof ServerEnded ended) {
             promoting.remove(ended.instance());
-        } else if (happening instanceof BecameWritable became
+        } else if (traceEvent instanceof BecameWritable became
                 && seen.add(became)
                 && promoting.remove(became.instance())) {
             var earlier = promotions.putIfAbsent(became.timeline(), became);
             if (earlier != null) {
-                verdicts.violated(
+                findings.violated(
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         atNanos,
                         "%s is promoted to timeline %s at %s, but %s already started that timeline at %s"

@@ -1,11 +1,11 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import io.matriarch.simulator.sla.Disruptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlowIsNotDead implements Checker {
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private boolean enabled;
     private @Nullable InstanceId primary;
     private int leaderChanges;
     private int killedProcesses;
     private int journalEvents;
 
-    public SlowIsNotDead(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public SlowIsNotDead(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     /** The trial has no failure. */
@@ -35,33 +35,33 @@ public final class SlowIsNotDead implements Checker {
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
+    public void on(long atNanos, TraceEvent traceEvent) {
         if (!enabled) {
             return;
         }
-        if (happening instanceof Happening.BecameWritable became) {
+        if (traceEvent instanceof TraceEvent.BecameWritable became) {
             onWritable(atNanos, became.instance());
-        } else if (scene.isBuilt()) {
-            count(atNanos, happening);
+        } else if (observed.isBuilt()) {
+            count(atNanos, traceEvent);
         }
     }
 
     private void onWritable(long atNanos, InstanceId instance) {
-        if (scene.isBuilt() && primary != null && !primary.equals(instance)) {
+        if (observed.isBuilt() && primary != null && !primary.equals(instance)) {
             leaderChanges++;
             violated(atNanos, "%s replaced %s as primary".formatted(instance, primary));
         }
         primary = instance;
     }
 
-    private void count(long atNanos, Happening happening) {
-        if (happening instanceof Happening.EventPersisted) {
+    private void count(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.EventPersisted) {
             journalEvents++;
-        } else if (happening instanceof Happening.ServerEnded(var instance, var why)) {
+        } else if (traceEvent instanceof TraceEvent.ServerEnded(var instance, var why)) {
             killed(atNanos, "PostgreSQL of %s was terminated (%s)".formatted(instance, why));
-        } else if (happening instanceof Happening.AgentEnded(var instance, var why)) {
+        } else if (traceEvent instanceof TraceEvent.AgentEnded(var instance, var why)) {
             killed(atNanos, "the agent of %s was terminated (%s)".formatted(instance, why));
-        } else if (happening instanceof Happening.DeadmanKilled(var instance)) {
+        } else if (traceEvent instanceof TraceEvent.DeadmanKilled(var instance)) {
             killed(atNanos, "the watchdog process of %s was killed".formatted(instance));
         }
     }
@@ -72,7 +72,7 @@ public final class SlowIsNotDead implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(
+        findings.violated(
                 Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                 atNanos,
                 "needless failover: %s, and no stall exceeded 5 s".formatted(what));

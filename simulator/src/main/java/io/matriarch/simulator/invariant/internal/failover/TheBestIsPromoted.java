@@ -29,17 +29,17 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.internal.StorageReport;
 import io.matriarch.protocol.internal.WalDamage;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.FenceEnded;
-import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.FenceEnded;
+import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Decisions;
+import io.matriarch.simulator.invariant.internal.scene.DecisionTiming;
 import io.matriarch.simulator.invariant.internal.scene.Declared;
-import io.matriarch.simulator.invariant.internal.scene.Hearsay;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ReceivedReports;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,25 +75,25 @@ public final class TheBestIsPromoted implements Checker {
 
     private long leadingSinceNanos;
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final Map<InstanceId, Epoch> keys = new HashMap<>();
 
     /** When PostgreSQL was last killed over SSH. */
     private final Map<InstanceId, Long> fencedNanos = new HashMap<>();
 
-    private final Decisions decisions;
+    private final DecisionTiming decisions;
 
     /** Whether the last switchover was automatic. */
-    private boolean ofOwnAccord;
+    private boolean isAutomatic;
 
     /** The candidates whose promotion failed since the suspicion, in order. */
     private final List<InstanceId> tried = new ArrayList<>();
 
-    public TheBestIsPromoted(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
-        this.decisions = new Decisions(scene);
+    public TheBestIsPromoted(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
+        this.decisions = new DecisionTiming(observed);
     }
 
     /**
@@ -112,27 +112,27 @@ public final class TheBestIsPromoted implements Checker {
             long notBeforeNanos) {}
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof KeyTaken(var holder, var epoch, var _)) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof KeyTaken(var holder, var epoch, var _)) {
             var leader = InstanceId.parse(holder);
             keys.put(leader, epoch);
-            scene.journal()
+            observed.journal()
                     .flatMap(state -> state.instance(leader))
-                    .filter(instance -> !Declared.toLead(instance.spec()))
-                    .ifPresent(instance -> verdicts.violated(
+                    .filter(instance -> !Declared.mayBePromoted(instance.spec()))
+                    .ifPresent(instance -> findings.violated(
                             Invariant.THE_BEST_IS_PROMOTED,
                             atNanos,
                             leader + " is the leader although its declaration excludes promotion: " + instance.spec()));
-        } else if (happening instanceof FenceEnded(var _, var instance, FenceOutcome.Fenced _)) {
+        } else if (traceEvent instanceof FenceEnded(var _, var instance, FenceOutcome.Fenced _)) {
             fencedNanos.put(instance, atNanos);
-        } else if (happening instanceof EventPersisted persisted) {
+        } else if (traceEvent instanceof EventPersisted persisted) {
             onEvent(atNanos, persisted.writer(), persisted.event());
         }
     }
 
     private void onEvent(long atNanos, String writer, ClusterEvent event) {
         decisions.on(atNanos, event);
-        var leader = scene.journal().flatMap(ClusterState::leader);
+        var leader = observed.journal().flatMap(ClusterState::leader);
         if (leader.isEmpty()) {
             return;
         }
@@ -141,7 +141,7 @@ public final class TheBestIsPromoted implements Checker {
         } else if (event
                 instanceof
                 SwitchoverStarted(var _, var _, var _, var to, var candidates, var reason, var _, var _, var _)) {
-            ofOwnAccord = reason.isPresent();
+            isAutomatic = reason.isPresent();
             judge(
                     atNanos,
                     writer,
@@ -149,8 +149,8 @@ public final class TheBestIsPromoted implements Checker {
                     new Choice(to, candidates, SWITCHOVER_MAY_LACK, true, true, Optional.empty(), 0));
         }
         // In a fork the agents do not know of the members that have joined in the journal.
-        var knowsJournal = !scene.forks().isOpen() || !scene.forks().isByAgent();
-        if (event instanceof LeaderRestartOrdered restart && knowsJournal && !decisions.isUntimely(atNanos)) {
+        var knowsJournal = !observed.forks().isOpen() || !observed.forks().isByAgent();
+        if (event instanceof LeaderRestartOrdered restart && knowsJournal && !decisions.isClockUnreliable(atNanos)) {
             judge(atNanos, writer, leader.get(), restart);
         }
         remember(event);
@@ -158,14 +158,14 @@ public final class TheBestIsPromoted implements Checker {
 
     /** Not checked in quorum mode, where eligibility depends on more than WAL, nor while etcd does not answer. */
     private void judge(long atNanos, String writer, Leadership leader, LeaderRestartOrdered restart) {
-        var state = scene.journal().orElseThrow();
+        var state = observed.journal().orElseThrow();
         if (state.isQuorum() || restart.evidence().stream().anyMatch(Evidence.LeaderKeyUnknown.class::isInstance)) {
             return;
         }
         var end = endOfWal(restart.evidence());
-        for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
-            for (var moment : scene.hearsay().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
-                var words = scene.hearsay().known(orchestrator, moment);
+        for (var orchestrator : observed.receivedReports().orchestratorsOf(writer)) {
+            for (var moment : observed.receivedReports().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
+                var words = observed.receivedReports().known(orchestrator, moment);
                 var election = election(
                         orchestrator,
                         moment,
@@ -175,12 +175,12 @@ public final class TheBestIsPromoted implements Checker {
                         end,
                         forkOf(leader),
                         id -> couldSurelyLead(id, words, moment.atNanos(), false));
-                if (election.heir().isEmpty()) {
+                if (election.successor().isEmpty()) {
                     return;
                 }
             }
         }
-        verdicts.violated(
+        findings.violated(
                 Invariant.THE_BEST_IS_PROMOTED,
                 atNanos,
                 "%s is restarted in place although %s knew that a standby had all of its WAL"
@@ -196,7 +196,7 @@ public final class TheBestIsPromoted implements Checker {
 
     private Election election(
             String orchestrator,
-            Hearsay.Moment moment,
+            ReceivedReports.Moment moment,
             Leadership leader,
             InstanceId chosen,
             long mayLackBytes,
@@ -204,7 +204,7 @@ public final class TheBestIsPromoted implements Checker {
             Lsn fork,
             Predicate<InstanceId> surelyThere) {
         SortedMap<InstanceId, PostgresReport> known = new TreeMap<>();
-        scene.hearsay()
+        observed.receivedReports()
                 .known(orchestrator, moment)
                 .forEach((id, word) -> known.put(
                         id,
@@ -213,23 +213,23 @@ public final class TheBestIsPromoted implements Checker {
                                 : word.report().postgres()));
         // A primary with damaged WAL cannot be restarted instead, so only pg_rpo bounds what its successor lacks.
         var isDamaged =
-                Optional.ofNullable(scene.hearsay().known(orchestrator, moment).get(leader.instance()))
+                Optional.ofNullable(observed.receivedReports().known(orchestrator, moment).get(leader.instance()))
                                 .flatMap(word -> word.report().storage())
                                 .flatMap(StorageReport::damage)
                                 .isPresent()
-                        || scene.troubles().all().stream()
-                                .anyMatch(trouble -> trouble.fault() instanceof Fault.OlderCopy
-                                        && trouble.hits(leader.instance())
-                                        && trouble.beganNanos() >= leadingSinceNanos);
+                        || observed.faults().all().stream()
+                                .anyMatch(injected -> injected.fault() instanceof Fault.OlderCopy
+                                        && injected.hits(leader.instance())
+                                        && injected.beganNanos() >= leadingSinceNanos);
         return new Election(
-                scene.journal().orElseThrow(),
+                observed.journal().orElseThrow(),
                 leader,
                 timelineOf(leader, orchestrator),
                 fork,
                 chosen,
                 mayLackBytes,
                 known,
-                scene.hearsay().lastEnd(orchestrator, leader.instance(), moment),
+                observed.receivedReports().lastEnd(orchestrator, leader.instance(), moment),
                 mustHave.filter(_ -> !isDamaged || chosen.equals(leader.instance())),
                 tried(),
                 surelyThere);
@@ -248,9 +248,9 @@ public final class TheBestIsPromoted implements Checker {
 
     /** After a fork an orchestrator goes by the order of its journal, and the agents by their own decisions. */
     private List<InstanceId> tried() {
-        return scene.forks()
+        return observed.forks()
                 .recorded()
-                .filter(_ -> !scene.forks().isByAgent())
+                .filter(_ -> !observed.forks().isByAgent())
                 .map(recorded ->
                         recorded.suspicion().map(Suspicion::triedInVain).orElse(List.of()))
                 .orElse(tried);
@@ -258,7 +258,7 @@ public final class TheBestIsPromoted implements Checker {
 
     /** Tracks the events independently of the product's state. */
     private void remember(ClusterEvent event) {
-        if (scene.forks().hasForked() && !scene.forks().isByAgent()) {
+        if (observed.forks().hasForked() && !observed.forks().isByAgent()) {
             return;
         }
         if (event instanceof FailoverCompleted || event instanceof SwitchoverCompleted) {
@@ -268,7 +268,7 @@ public final class TheBestIsPromoted implements Checker {
             upgradedIn = next.epoch();
         }
         if (event instanceof FailoverAbandoned abandoned) {
-            if (scene.journal()
+            if (observed.journal()
                     .filter(state -> state.change().isPresent())
                     .flatMap(ClusterState::suspicion)
                     .isPresent()) {
@@ -287,7 +287,7 @@ public final class TheBestIsPromoted implements Checker {
     private boolean isSafeAnyway(FailoverStarted started, Leadership leader) {
         var confirmed = started.candidates().size() == 1
                 && leader.epoch().isBefore(keys.getOrDefault(started.to(), Epoch.NONE));
-        return started.to().equals(leader.instance()) || confirmed || TheMostAdvancedOfThePledgedLeads.judges(started);
+        return started.to().equals(leader.instance()) || confirmed || MostAdvancedDetachedIsPromoted.judges(started);
     }
 
     private Choice choice(FailoverStarted started, Leadership leader) {
@@ -300,13 +300,13 @@ public final class TheBestIsPromoted implements Checker {
                 forced = order.forced();
             }
         }
-        var state = scene.journal().orElseThrow();
+        var state = observed.journal().orElseThrow();
         var restarted = state.suspicion().filter(Suspicion::restartOrdered).isPresent();
         var triedBefore = restarted || (!tried().isEmpty() && tried().getLast().equals(leader.instance()));
         return new Choice(
                 started.to(),
                 started.candidates(),
-                forced || scene.outside().isPresent()
+                forced || observed.externalUpstream().isPresent()
                         ? Long.MAX_VALUE
                         : state.settings().rpoBytes(),
                 ordered,
@@ -315,7 +315,7 @@ public final class TheBestIsPromoted implements Checker {
                 ordered || !isOutOfReach(started.evidence())
                         ? 0
                         : Math.max(
-                                scene.keyGoneNanos(decisions.lastNanos()),
+                                observed.keyGoneNanos(decisions.lastNanos()),
                                 fencedNanos.getOrDefault(leader.instance(), 0L)));
     }
 
@@ -326,14 +326,14 @@ public final class TheBestIsPromoted implements Checker {
     }
 
     private void judge(long atNanos, String writer, Leadership leader, Choice choice) {
-        if (decisions.isUntimely(atNanos)) {
-            verdicts.excused(Invariant.THE_BEST_IS_PROMOTED, "the orchestrator's clock was set");
+        if (decisions.isClockUnreliable(atNanos)) {
+            findings.exempted(Invariant.THE_BEST_IS_PROMOTED, "the orchestrator's clock was set");
             return;
         }
         var decided = decisions.lastNanos();
         var complaint = Optional.of("no orchestrator was running");
-        for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
-            var moments = scene.hearsay().moments(orchestrator, decisions.certainNanos(), decided);
+        for (var orchestrator : observed.receivedReports().orchestratorsOf(writer)) {
+            var moments = observed.receivedReports().moments(orchestrator, decisions.certainNanos(), decided);
             complaint = moments.stream()
                             .anyMatch(moment -> complaint(orchestrator, moment, leader, choice)
                                     .isEmpty())
@@ -343,27 +343,27 @@ public final class TheBestIsPromoted implements Checker {
                 return;
             }
         }
-        verdicts.violated(
+        findings.violated(
                 Invariant.THE_BEST_IS_PROMOTED,
                 atNanos,
                 complaint.orElseThrow() + ", according to the reports that " + writer + " had received");
     }
 
-    private Optional<String> complaint(String orchestrator, Hearsay.Moment moment, Leadership leader, Choice choice) {
+    private Optional<String> complaint(String orchestrator, ReceivedReports.Moment moment, Leadership leader, Choice choice) {
         var wanted = choice.ordered() ? wanted() : Optional.<InstanceId>empty();
         if (wanted.isPresent() && !wanted.get().equals(choice.chosen())) {
             return Optional.of("%s was chosen, but the operator requested %s".formatted(choice.chosen(), wanted.get()));
         }
-        if (decisions.isSurelyOutOfReach(choice.chosen(), decisions.lastNanos())) {
+        if (decisions.wasSurelyUnreachable(choice.chosen(), decisions.lastNanos())) {
             return Optional.of("%s was chosen although it has long been unreachable".formatted(choice.chosen()));
         }
-        var words = scene.hearsay().known(orchestrator, moment);
+        var words = observed.receivedReports().known(orchestrator, moment);
         var last = words.get(choice.chosen());
         if (last != null && last.atNanos() < choice.notBeforeNanos()) {
             return Optional.of("%s was chosen on a report sent %d ms before the old primary stopped accepting writes"
                     .formatted(choice.chosen(), (choice.notBeforeNanos() - last.atNanos()) / 1_000_000));
         }
-        if (choice.planned() && last != null && last.report().couldNotLead()) {
+        if (choice.planned() && last != null && last.report().cannotBePromoted()) {
             return Optional.of(
                     "%s was chosen although it had reported that it cannot reach etcd".formatted(choice.chosen()));
         }
@@ -400,14 +400,14 @@ public final class TheBestIsPromoted implements Checker {
      */
     private boolean knowsWhereItBegan(Leadership leader, String orchestrator) {
         return timelineOf(leader, orchestrator).equals(leader.timeline())
-                && scene.troubles().all().stream()
-                        .noneMatch(trouble ->
-                                trouble.fault() instanceof Fault.PromotedByHand && trouble.hits(leader.instance()));
+                && observed.faults().all().stream()
+                        .noneMatch(injected ->
+                                injected.fault() instanceof Fault.PromotedByHand && injected.hits(leader.instance()));
     }
 
     /** The primary's real timeline once it has reported that, whatever the journal records. */
     private Timeline timelineOf(Leadership leader, String orchestrator) {
-        var writing = scene.lineage().writing(leader.instance());
+        var writing = observed.timelines().writing(leader.instance());
         return writing != null
                         && !leader.epoch().equals(upgradedIn)
                         && hasSaidToBeOn(writing.timeline(), leader.instance(), orchestrator)
@@ -419,13 +419,13 @@ public final class TheBestIsPromoted implements Checker {
      * Where the primary's timeline begins. One that was lost before it wrote any WAL has nothing that the others lack.
      */
     private Lsn forkOf(Leadership leader) {
-        var writing = scene.lineage().writing(leader.instance());
+        var writing = observed.timelines().writing(leader.instance());
         return writing == null ? NOWHERE : writing.forkedAt();
     }
 
     private boolean hasSaidToBeOn(Timeline timeline, InstanceId instance, String orchestrator) {
-        return scene.hearsay()
-                .hasSaid(
+        return observed.receivedReports()
+                .hasReported(
                         orchestrator,
                         instance,
                         report -> report.postgres()
@@ -438,7 +438,7 @@ public final class TheBestIsPromoted implements Checker {
 
     /** The candidate named in the last failover or switchover command. */
     private Optional<InstanceId> wanted() {
-        for (var order : scene.troubles().orders().reversed()) {
+        for (var order : observed.faults().commands().reversed()) {
             if (order.command() instanceof ClusterCommand.Failover(var candidate, var _)) {
                 return candidate;
             }
@@ -450,18 +450,18 @@ public final class TheBestIsPromoted implements Checker {
     }
 
     private boolean couldSurelyLead(
-            InstanceId id, SortedMap<InstanceId, Hearsay.Word> words, long nowNanos, boolean planned) {
+            InstanceId id, SortedMap<InstanceId, ReceivedReports.Received> words, long nowNanos, boolean planned) {
         var word = words.get(id);
         return word != null
-                && !scene.forks().missesJoinOf(id)
-                && decisions.isSurelyThere(id, word, nowNanos)
-                && Decisions.hasRoom(word.report().postgres())
-                && !(planned && (word.report().couldNotLead() || !hasJoined(id)))
-                && !(planned && ofOwnAccord && !streams(word));
+                && !observed.forks().missesJoinOf(id)
+                && decisions.wasSurelyConnected(id, word, nowNanos)
+                && DecisionTiming.hasDiskSpace(word.report().postgres())
+                && !(planned && (word.report().cannotBePromoted() || !hasJoined(id)))
+                && !(planned && isAutomatic && !streams(word));
     }
 
     /** An automatic switchover, as in a rollout, needs a streaming successor. */
-    private static boolean streams(Hearsay.Word word) {
+    private static boolean streams(ReceivedReports.Received word) {
         return word.report()
                 .postgres()
                 .upstream()
@@ -471,7 +471,7 @@ public final class TheBestIsPromoted implements Checker {
 
     /** A healthy primary need not switch over to a standby that has only just reconnected. */
     private boolean hasJoined(InstanceId id) {
-        return scene.journal()
+        return observed.journal()
                 .flatMap(state -> state.instance(id))
                 .filter(instance -> instance.membership() == Membership.JOINED)
                 .isPresent();
@@ -487,8 +487,8 @@ public final class TheBestIsPromoted implements Checker {
             }
             var position = verdict.received();
             if (position.isPresent()
-                    && !scene.hearsay()
-                            .hasSaid(
+                    && !observed.receivedReports()
+                            .hasReported(
                                     orchestrator,
                                     verdict.instance(),
                                     report -> position.equals(readableEnd(report)),

@@ -1,19 +1,19 @@
 package io.matriarch.simulator.invariant.internal.journal;
 
 import io.matriarch.explain.PolicyRun;
-import io.matriarch.explain.Ruling;
+import io.matriarch.explain.PolicyOutcome;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.evidence.Evidence;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Truth;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,15 +26,15 @@ public final class DecisionsAreReproducible implements Checker {
 
     private record Made(long atNanos, ClusterEvent event, PolicyDecision decision, boolean byOperation) {}
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final List<Made> decisions = new ArrayList<>();
 
     private boolean inputsRequired;
 
-    public DecisionsAreReproducible(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public DecisionsAreReproducible(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     /** From now on a decision without inputs is a violation. Hand-written histories have none. */
@@ -43,8 +43,8 @@ public final class DecisionsAreReproducible implements Checker {
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.EventPersisted persisted
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.EventPersisted persisted
                 && persisted.event() instanceof PolicyDecision decision) {
             decisions.add(new Made(atNanos, persisted.event(), decision, isByOperation(persisted.event())));
         }
@@ -52,14 +52,14 @@ public final class DecisionsAreReproducible implements Checker {
 
     /** Judged last, so that a wrong decision is reported by the checker of what it did. */
     @Override
-    public void end(long atNanos, Truth truth) {
+    public void end(long atNanos, FinalState finalState) {
         for (var made : decisions) {
-            difference(made).ifPresent(what -> verdicts.violated(Invariant.REPLAY_IS_LIVE_STATE, made.atNanos(), what));
+            difference(made).ifPresent(what -> findings.violated(Invariant.REPLAY_IS_LIVE_STATE, made.atNanos(), what));
         }
     }
 
     private Optional<String> difference(Made made) {
-        var recorded = Ruling.of(made.event()).orElseThrow();
+        var recorded = PolicyOutcome.of(made.event()).orElseThrow();
         if (made.decision().inputs().isEmpty()) {
             return inputsRequired && !made.byOperation() && isChosenByPolicy(made.event())
                     ? Optional.of("the journal has no inputs for the decision " + recorded)
@@ -80,8 +80,8 @@ public final class DecisionsAreReproducible implements Checker {
 
     /** The policy has no part in {@code abort --force}, nor in the fencing with which an adoption gives up its primary. */
     private boolean isByOperation(ClusterEvent event) {
-        return scene.isBeingForced()
+        return observed.isBeingForced()
                 || (event instanceof RevocationStarted
-                        && scene.journal().flatMap(ClusterState::handover).isPresent());
+                        && observed.journal().flatMap(ClusterState::handover).isPresent());
     }
 }

@@ -29,11 +29,11 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Truth;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -58,7 +58,7 @@ public final class DecisionsReachTheJournal implements Checker {
 
     private record Decided(InstanceId by, ClusterEvent event) {}
 
-    private final Verdicts verdicts;
+    private final Findings findings;
     /** The offline phases of upgrades that etcd does not have yet, by sequence number. */
     private final SortedMap<Long, MajorUpgradeAdvanced> offline = new TreeMap<>();
 
@@ -76,24 +76,24 @@ public final class DecisionsReachTheJournal implements Checker {
     private boolean paused;
     private Optional<ClusterState> journal = Optional.empty();
 
-    public DecisionsReachTheJournal(Verdicts verdicts) {
-        this.verdicts = verdicts;
+    public DecisionsReachTheJournal(Findings findings) {
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.DeciderChanged(var next) -> holder = next;
-            case Happening.StateStored stored -> onStored(atNanos, stored);
-            case Happening.AgentDecided(var number, var entry) -> onDecided(atNanos, number, entry);
-            case Happening.EventPersisted persisted -> onPersisted(atNanos, persisted.event());
-            case Happening.Told(var by, var instance, ToAgent.Assign(var assignment)) ->
+    public void on(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.DeciderChanged(var next) -> holder = next;
+            case TraceEvent.StateStored stored -> onStored(atNanos, stored);
+            case TraceEvent.AgentDecided(var number, var entry) -> onDecided(atNanos, number, entry);
+            case TraceEvent.EventPersisted persisted -> onPersisted(atNanos, persisted.event());
+            case TraceEvent.Told(var by, var instance, ToAgent.Assign(var assignment)) ->
                 onTold(atNanos, by, instance, assignment);
             default -> {}
         }
     }
 
-    private void onStored(long atNanos, Happening.StateStored stored) {
+    private void onStored(long atNanos, TraceEvent.StateStored stored) {
         if (!unimported.isEmpty()) {
             violated(atNanos, "the decision log is deleted, and the journal lacks " + unimported.peek());
             unimported.clear();
@@ -249,8 +249,8 @@ public final class DecisionsReachTheJournal implements Checker {
     }
 
     @Override
-    public void end(long atNanos, Truth truth) {
-        unended.forEach(operation -> verdicts.violated(
+    public void end(long atNanos, FinalState finalState) {
+        unended.forEach(operation -> findings.violated(
                 Invariant.NO_OPERATION_STUCK, atNanos, "the journal never ends the leader change " + operation));
         if (!unimported.isEmpty()) {
             violated(
@@ -261,6 +261,6 @@ public final class DecisionsReachTheJournal implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.REPLAY_IS_LIVE_STATE, atNanos, what);
+        findings.violated(Invariant.REPLAY_IS_LIVE_STATE, atNanos, what);
     }
 }

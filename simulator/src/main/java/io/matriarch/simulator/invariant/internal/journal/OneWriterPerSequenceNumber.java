@@ -1,10 +1,10 @@
 package io.matriarch.simulator.invariant.internal.journal;
 
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.Set;
 /** Each sequence number is written once, without gaps, and a writer that was superseded never writes again. */
 public final class OneWriterPerSequenceNumber implements Checker {
 
-    private final Verdicts verdicts;
+    private final Findings findings;
     private final Map<String, Log> logs = new HashMap<>();
 
     private static final class Log {
@@ -22,17 +22,17 @@ public final class OneWriterPerSequenceNumber implements Checker {
         private final Set<String> superseded = new HashSet<>();
     }
 
-    public OneWriterPerSequenceNumber(Verdicts verdicts) {
-        this.verdicts = verdicts;
+    public OneWriterPerSequenceNumber(Findings findings) {
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof EventPersisted event) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof EventPersisted event) {
             var log = logs.computeIfAbsent(event.persistenceId(), _ -> new Log());
             onPersisted(atNanos, event, log);
             log.last = Math.max(log.last, event.sequenceNumber());
-        } else if (happening instanceof Happening.JournalReplaced(var events, var _)) {
+        } else if (traceEvent instanceof TraceEvent.JournalReplaced(var events, var _)) {
             logs.values().forEach(log -> log.last = events);
         }
     }
@@ -62,6 +62,6 @@ public final class OneWriterPerSequenceNumber implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.ONE_WRITER_PER_SEQUENCE_NUMBER, atNanos, what);
+        findings.violated(Invariant.ONE_WRITER_PER_SEQUENCE_NUMBER, atNanos, what);
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.simulator.invariant.internal.journal;
 
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.ClusterState;
@@ -30,15 +30,15 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.upgrade.UpgradePhase;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.FenceBegun;
-import io.matriarch.simulator.history.Happening.Told;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.FenceBegun;
+import io.matriarch.simulator.history.TraceEvent.Told;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Truth;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Forks;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.JournalForks;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,7 +59,7 @@ import java.util.TreeMap;
  * <li>no task or stop is ordered that the journal lacks;
  * <li>only a suspected or replaced primary is fenced;
  * <li>events and snapshots survive serialization;
- * <li>after each event the state agrees with a second implementation ({@link Chronicle}).
+ * <li>after each event the state agrees with a second implementation ({@link ReferenceReplay}).
  * </ul>
  */
 public final class ReplayIsLiveState implements Checker {
@@ -67,7 +67,7 @@ public final class ReplayIsLiveState implements Checker {
     /** Longer than a lagging copy of the actor needs to catch up. */
     private static final long CAUGHT_UP_NANOS = Duration.ofSeconds(40).toNanos();
 
-    private final Verdicts verdicts;
+    private final Findings findings;
     private final Map<Epoch, Decided> decisions = new TreeMap<>();
     private final Map<OperationId, Epoch> switchovers = new HashMap<>();
     private final Set<Epoch> revocations = new HashSet<>();
@@ -78,8 +78,8 @@ public final class ReplayIsLiveState implements Checker {
     /** The primary that an upgrade stops in that epoch, and whose last WAL the standbys receive. */
     private final Map<Epoch, InstanceId> stopping = new TreeMap<>();
 
-    private final Chronicle journal = new Chronicle();
-    private Forks forks = new Forks();
+    private final ReferenceReplay journal = new ReferenceReplay();
+    private JournalForks forks = new JournalForks();
     private String lastWriter = "";
     private boolean clusterRemoved;
     private long persisted;
@@ -161,43 +161,43 @@ public final class ReplayIsLiveState implements Checker {
         }
     }
 
-    public ReplayIsLiveState(Verdicts verdicts) {
-        this.verdicts = verdicts;
+    public ReplayIsLiveState(Findings findings) {
+        this.findings = findings;
     }
 
     /**
      * Leaves messages from a deciding agent to {@link DecisionsReachTheJournal}, since their decisions may be only in
      * etcd.
      */
-    public static Checker ofJournalOnly(Verdicts verdicts, Forks forks) {
-        var whole = new ReplayIsLiveState(verdicts);
+    public static Checker ofJournalOnly(Findings findings, JournalForks forks) {
+        var whole = new ReplayIsLiveState(findings);
         whole.forks = forks;
         return new Checker() {
             @Override
-            public void on(long atNanos, Happening happening) {
-                if (!(happening instanceof Told told && told.orchestrator().equals(Happening.AGENTS))) {
-                    whole.on(atNanos, happening);
+            public void on(long atNanos, TraceEvent traceEvent) {
+                if (!(traceEvent instanceof Told told && told.orchestrator().equals(TraceEvent.AGENTS))) {
+                    whole.on(atNanos, traceEvent);
                 }
             }
 
             @Override
-            public void end(long atNanos, Truth truth) {
-                whole.end(atNanos, truth);
+            public void end(long atNanos, FinalState finalState) {
+                whole.end(atNanos, finalState);
             }
         };
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof EventPersisted event) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof EventPersisted event) {
             persisted++;
             persistedNanos = atNanos;
             lastWriter = event.writer();
             onEvent(event.event());
             journal.on(event.event());
-        } else if (happening instanceof Told told) {
+        } else if (traceEvent instanceof Told told) {
             onTold(atNanos, told);
-        } else if (happening instanceof FenceBegun(var orchestrator, var instance)) {
+        } else if (traceEvent instanceof FenceBegun(var orchestrator, var instance)) {
             if (!suspected.contains(instance) && !isDeposed(instance)) {
                 violated(
                         atNanos,
@@ -310,7 +310,7 @@ public final class ReplayIsLiveState implements Checker {
     }
 
     /** An orchestrator other than the last writer may not know of the change yet. */
-    private Optional<String> objection(String orchestrator, Appeal appeal) {
+    private Optional<String> objection(String orchestrator, FailsafeRequest appeal) {
         return journal.isChanging() && lastWriter.contains(orchestrator)
                 ? Optional.of("that %s may continue without etcd".formatted(appeal.leader()))
                 : Optional.empty();
@@ -349,13 +349,13 @@ public final class ReplayIsLiveState implements Checker {
     }
 
     @Override
-    public void end(long atNanos, Truth truth) {
-        var events = truth.journal();
+    public void end(long atNanos, FinalState finalState) {
+        var events = finalState.journal();
         if (events.size() != persisted) {
             violated(atNanos, "the journal has %d events, but %d were persisted".formatted(events.size(), persisted));
         }
-        truth.misread().ifPresent(what -> violated(atNanos, what));
-        truth.view().ifPresent(view -> {
+        finalState.codecMismatch().ifPresent(what -> violated(atNanos, what));
+        finalState.view().ifPresent(view -> {
             if (view.sequence() > events.size()) {
                 violated(
                         atNanos,
@@ -380,12 +380,12 @@ public final class ReplayIsLiveState implements Checker {
     }
 
     /**
-     * Replays with the product's code, and compares with {@link Chronicle} until the journal holds both sides of a
+     * Replays with the product's code, and compares with {@link ReferenceReplay} until the journal holds both sides of a
      * fork.
      */
     private ClusterState replay(long atNanos, ClusterName name, List<ClusterEvent> events) {
         var replayed = ClusterState.unknown(name);
-        var read = new Chronicle();
+        var read = new ReferenceReplay();
         var complaint = Optional.<String>empty();
         for (var i = 0; i < events.size(); i++) {
             var event = events.get(i);
@@ -400,6 +400,6 @@ public final class ReplayIsLiveState implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.REPLAY_IS_LIVE_STATE, atNanos, what);
+        findings.violated(Invariant.REPLAY_IS_LIVE_STATE, atNanos, what);
     }
 }

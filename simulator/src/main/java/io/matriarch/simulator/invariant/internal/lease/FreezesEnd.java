@@ -2,12 +2,12 @@ package io.matriarch.simulator.invariant.internal.lease;
 
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -17,34 +17,34 @@ import java.util.TreeSet;
 /** Clients of a frozen server hang, so outside a pause it is thawed or killed within {@code pg_rto}. A later epoch kills it at once. */
 public final class FreezesEnd implements Checker {
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final Duration rto;
     private final Map<InstanceId, Long> frozenSince = new TreeMap<>();
     private final Set<InstanceId> killed = new TreeSet<>();
 
-    public FreezesEnd(Scene scene, Verdicts verdicts, Duration rto) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public FreezesEnd(ObservedState observed, Findings findings, Duration rto) {
+        this.observed = observed;
+        this.findings = findings;
         this.rto = rto;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.CeasedToBeWritable(var instance, var why)
-                && why.equals(Happening.CeasedToBeWritable.FROZEN)) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.CeasedToBeWritable(var instance, var why)
+                && why.equals(TraceEvent.CeasedToBeWritable.FROZEN)) {
             frozenSince.put(instance, atNanos);
-        } else if (happening instanceof Happening.BecameWritable became) {
+        } else if (traceEvent instanceof TraceEvent.BecameWritable became) {
             ended(atNanos, became.instance());
-        } else if (happening instanceof Happening.ServerEnded(var instance, var _)) {
+        } else if (traceEvent instanceof TraceEvent.ServerEnded(var instance, var _)) {
             ended(atNanos, instance);
-        } else if (happening instanceof Happening.KillOrdered(var instance, var _)) {
+        } else if (traceEvent instanceof TraceEvent.KillOrdered(var instance, var _)) {
             killed.add(instance);
-        } else if (happening instanceof Happening.PledgeSaved(var instance, var pledge)
+        } else if (traceEvent instanceof TraceEvent.PledgeSaved(var instance, var pledge)
                 && frozenSince.containsKey(instance)
                 && !killed.contains(instance)
-                && scene.pledgedBy(instance).isBefore(pledge.accepted())) {
-            verdicts.violated(
+                && observed.persistedEpoch(instance).isBefore(pledge.accepted())) {
+            findings.violated(
                     Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                     atNanos,
                     "%s stays frozen although its agent has accepted epoch %s".formatted(instance, pledge.accepted()));
@@ -56,15 +56,15 @@ public final class FreezesEnd implements Checker {
         var since = frozenSince.remove(instance);
         if (since != null
                 && atNanos - since > rto.toNanos()
-                && scene.troubles().all().stream().noneMatch(FreezesEnd::prolongs)) {
-            verdicts.violated(
+                && observed.faults().all().stream().noneMatch(FreezesEnd::prolongs)) {
+            findings.violated(
                     Invariant.NO_OPERATION_STUCK, atNanos, "%s was frozen for longer than pg_rto".formatted(instance));
         }
     }
 
     /** An operator's command may pause the cluster, and the other faults stop the watchdog or its clock. */
-    private static boolean prolongs(Trouble trouble) {
-        var fault = trouble.fault();
+    private static boolean prolongs(InjectedFault injected) {
+        var fault = injected.fault();
         return fault instanceof Fault.Pause
                 || fault instanceof Fault.Command
                 || fault instanceof Fault.DeadmanKilled

@@ -6,13 +6,13 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Waivers;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineWaivers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -39,61 +39,61 @@ public final class IsolatedPrimariesFreeze implements Checker {
     /** For so long a standby can tell when it last heard the primary. */
     private static final long LAST_WAL_KNOWN = 7 * SECOND;
 
-    private final Scene scene;
-    private final Waivers waivers;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final DeadlineWaivers waivers;
+    private final Findings findings;
     private final Duration rto;
     private final Map<InstanceId, Long> frozenEarly = new TreeMap<>();
-    private long aloneSince = Scene.NEVER;
+    private long aloneSince = ObservedState.NEVER;
     private long lastInQuorumNanos = Long.MIN_VALUE;
 
-    public IsolatedPrimariesFreeze(Scene scene, Waivers waivers, Verdicts verdicts, Duration rto) {
-        this.scene = scene;
+    public IsolatedPrimariesFreeze(ObservedState observed, DeadlineWaivers waivers, Findings findings, Duration rto) {
+        this.observed = observed;
         this.waivers = waivers;
-        this.verdicts = verdicts;
+        this.findings = findings;
         this.rto = rto;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (scene.journal().filter(ClusterState::isQuorum).isPresent()) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (observed.journal().filter(ClusterState::isQuorum).isPresent()) {
             lastInQuorumNanos = atNanos;
         }
-        switch (happening) {
-            case Happening.BecameWritable became -> {
+        switch (traceEvent) {
+            case TraceEvent.BecameWritable became -> {
                 if (frozenEarly.containsKey(became.instance()) && isKnownToBeReplaced(became.instance())) {
                     violated(atNanos, "%s is thawed although a member has a later epoch".formatted(became.instance()));
                 }
                 freezeEnded(atNanos, became.instance());
-                scene.writable().stream()
+                observed.writable().stream()
                         .filter(other -> !other.equals(became.instance()))
                         .forEach(other -> {
                             runsBeside(atNanos, other, became.instance());
                             runsBeside(atNanos, became.instance(), other);
                         });
             }
-            case Happening.CeasedToBeWritable(var instance, var why)
-            when why.equals(Happening.CeasedToBeWritable.FROZEN) -> froze(atNanos, instance);
-            case Happening.StandbysRecorded(var record, var _) ->
-                aloneSince = record.current().isEmpty() ? Math.min(aloneSince, atNanos) : Scene.NEVER;
-            case Happening.DeadlineWaived(var instance, var waived) -> {
+            case TraceEvent.CeasedToBeWritable(var instance, var why)
+            when why.equals(TraceEvent.CeasedToBeWritable.FROZEN) -> froze(atNanos, instance);
+            case TraceEvent.StandbysRecorded(var record, var _) ->
+                aloneSince = record.current().isEmpty() ? Math.min(aloneSince, atNanos) : ObservedState.NEVER;
+            case TraceEvent.DeadlineWaived(var instance, var waived) -> {
                 if (!waived) {
                     freezeEnded(atNanos, instance);
                 }
             }
-            case Happening.ServerEnded(var instance, var _) -> {
+            case TraceEvent.ServerEnded(var instance, var _) -> {
                 freezeEnded(atNanos, instance);
                 requireNoBlip(atNanos, "PostgreSQL of %s has ended".formatted(instance));
             }
-            case Happening.EventPersisted(var _, var _, var _, RevocationStarted _) ->
+            case TraceEvent.EventPersisted(var _, var _, var _, RevocationStarted _) ->
                 requireNoBlip(atNanos, "a failover has begun");
             default -> {}
         }
     }
 
     private void runsBeside(long atNanos, InstanceId isolated, InstanceId successor) {
-        var cut = scene.troubles().felt(atNanos, 0).stream()
-                .filter(trouble -> trouble.fault() instanceof Fault.NodeCutOff && trouble.hits(isolated))
+        var cut = observed.faults().active(atNanos, 0).stream()
+                .filter(injected -> injected.fault() instanceof Fault.NodeCutOff && injected.hits(isolated))
                 .findFirst();
         if (cut.isPresent() && delayNanos() >= 2 * SECOND && isOnlyCause(cut.get(), isolated, atNanos)) {
             violated(atNanos, "%s is isolated and still answers, beside %s".formatted(isolated, successor));
@@ -101,14 +101,14 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     /** Whether its standbys heard it until the cut, and its agent and watchdog have run since. */
-    private boolean isOnlyCause(Trouble cut, InstanceId isolated, long atNanos) {
-        return cut.beganNanos() >= scene.builtNanos()
-                && scene.troubles().orders().stream().allMatch(order -> order.atNanos() < scene.builtNanos())
-                && scene.agentSinceNanos(isolated)
+    private boolean isOnlyCause(InjectedFault cut, InstanceId isolated, long atNanos) {
+        return cut.beganNanos() >= observed.builtNanos()
+                && observed.faults().commands().stream().allMatch(order -> order.atNanos() < observed.builtNanos())
+                && observed.agentSinceNanos(isolated)
                         .filter(since -> since < cut.beganNanos() - SECOND)
                         .isPresent()
-                && scene.troubles().felt(atNanos, atNanos - cut.beganNanos() + AFTERMATH).stream()
-                        .allMatch(trouble -> trouble.equals(cut) || sparesReplication(trouble.fault()));
+                && observed.faults().active(atNanos, atNanos - cut.beganNanos() + AFTERMATH).stream()
+                        .allMatch(injected -> injected.equals(cut) || sparesReplication(injected.fault()));
     }
 
     private static boolean sparesReplication(Fault fault) {
@@ -120,15 +120,15 @@ public final class IsolatedPrimariesFreeze implements Checker {
 
     /** Where only the network has failed, and the primary regains all members at once. Some of them may still have its epoch. */
     private boolean isKnownToBeReplaced(InstanceId instance) {
-        return !scene.writable().isEmpty()
-                && scene.troubles().all().stream()
-                        .allMatch(trouble -> (trouble.hits(instance)
-                                        && trouble.fault().kind().area() == FaultArea.NETWORK)
-                                || trouble.fault() instanceof Fault.CutFromOrchestrators
-                                || trouble.fault() instanceof Fault.CutFromEtcd)
-                && scene.journal().stream()
+        return !observed.writable().isEmpty()
+                && observed.faults().all().stream()
+                        .allMatch(injected -> (injected.hits(instance)
+                                        && injected.fault().kind().area() == FaultArea.NETWORK)
+                                || injected.fault() instanceof Fault.CutFromOrchestrators
+                                || injected.fault() instanceof Fault.CutFromEtcd)
+                && observed.journal().stream()
                         .flatMap(state -> state.instances().keySet().stream())
-                        .anyMatch(member -> scene.pledgedBy(instance).isBefore(scene.pledgedBy(member)));
+                        .anyMatch(member -> observed.persistedEpoch(instance).isBefore(observed.persistedEpoch(member)));
     }
 
     private void froze(long atNanos, InstanceId instance) {
@@ -145,10 +145,10 @@ public final class IsolatedPrimariesFreeze implements Checker {
     private boolean wasAloneUntilAMomentAgo(long atNanos, InstanceId instance) {
         var cutAfter = atNanos - rto.toNanos() / 6;
         return aloneSince < cutAfter
-                && scene.troubles().all().stream()
-                        .allMatch(trouble -> trouble.hits(instance)
-                                ? trouble.fault() instanceof Fault.NodeCutOff && trouble.beganNanos() > cutAfter
-                                : trouble.fault() instanceof Fault.HostCrashed);
+                && observed.faults().all().stream()
+                        .allMatch(injected -> injected.hits(instance)
+                                ? injected.fault() instanceof Fault.NodeCutOff && injected.beganNanos() > cutAfter
+                                : injected.fault() instanceof Fault.HostCrashed);
     }
 
     private Optional<String> objection(long atNanos, InstanceId instance) {
@@ -161,45 +161,45 @@ public final class IsolatedPrimariesFreeze implements Checker {
         if (hasNone(atNanos, 2 * SECOND, IsolatedPrimariesFreeze::mayHideMembers) && hasMemberInItsEpoch(instance)) {
             return Optional.of("it reaches a member");
         }
-        if (hasNone(atNanos, AFTERMATH, trouble -> mayHideEtcd(trouble, instance))) {
+        if (hasNone(atNanos, AFTERMATH, injected -> mayHideEtcd(injected, instance))) {
             return Optional.of("it reaches etcd");
         }
         return Optional.of("it reaches an orchestrator")
-                .filter(_ -> hasNone(atNanos, AFTERMATH, trouble -> mayHideOrchestrators(trouble, instance)));
+                .filter(_ -> hasNone(atNanos, AFTERMATH, injected -> mayHideOrchestrators(injected, instance)));
     }
 
     /** The answer of a member in a later epoch counts as none. */
     private boolean hasMemberInItsEpoch(InstanceId primary) {
-        return scene.journal().stream()
+        return observed.journal().stream()
                 .flatMap(state -> state.instances().keySet().stream())
                 .anyMatch(member ->
-                        !member.equals(primary) && !scene.pledgedBy(primary).isBefore(scene.pledgedBy(member)));
+                        !member.equals(primary) && !observed.persistedEpoch(primary).isBefore(observed.persistedEpoch(member)));
     }
 
     /** An isolated primary does not hear that quorum mode has ended. */
     private boolean mayHaveMissedAsyncMode(long atNanos) {
-        return scene.troubles().felt(atNanos, AFTERMATH).stream()
-                .anyMatch(trouble -> trouble.beganNanos() - PAUSE_KNOWN < lastInQuorumNanos);
+        return observed.faults().active(atNanos, AFTERMATH).stream()
+                .anyMatch(injected -> injected.beganNanos() - PAUSE_KNOWN < lastInQuorumNanos);
     }
 
     private boolean isPausedSinceBeforeTheFaults(long atNanos) {
-        var troubles = scene.troubles().all();
-        return scene.journal().filter(ClusterState::paused).isPresent()
-                && !troubles.isEmpty()
-                && troubles.getFirst().fault() instanceof Fault.Pause
-                && troubles.getFirst().isFelt(atNanos, 0)
-                && troubles.stream()
+        var faultLog = observed.faults().all();
+        return observed.journal().filter(ClusterState::paused).isPresent()
+                && !faultLog.isEmpty()
+                && faultLog.getFirst().fault() instanceof Fault.Pause
+                && faultLog.getFirst().wasActive(atNanos, 0)
+                && faultLog.stream()
                         .skip(1)
                         .allMatch(later ->
-                                later.beganNanos() - troubles.getFirst().beganNanos() >= PAUSE_KNOWN);
+                                later.beganNanos() - faultLog.getFirst().beganNanos() >= PAUSE_KNOWN);
     }
 
-    private boolean hasNone(long atNanos, long graceNanos, Predicate<Trouble> kind) {
-        return scene.troubles().felt(atNanos, graceNanos).stream().noneMatch(kind);
+    private boolean hasNone(long atNanos, long graceNanos, Predicate<InjectedFault> kind) {
+        return observed.faults().active(atNanos, graceNanos).stream().noneMatch(kind);
     }
 
-    private static boolean mayHideMembers(Trouble trouble) {
-        var fault = trouble.fault();
+    private static boolean mayHideMembers(InjectedFault injected) {
+        var fault = injected.fault();
         return isGeneral(fault)
                 || fault instanceof Fault.NodeCutOff
                 || fault instanceof Fault.NodeHalfCutOff
@@ -210,26 +210,26 @@ public final class IsolatedPrimariesFreeze implements Checker {
                 || fault instanceof Fault.MachineStalled;
     }
 
-    private static boolean mayHideEtcd(Trouble trouble, InstanceId primary) {
-        var fault = trouble.fault();
+    private static boolean mayHideEtcd(InjectedFault injected, InstanceId primary) {
+        var fault = injected.fault();
         return isGeneral(fault)
-                || isCutOff(trouble, primary)
+                || isCutOff(injected, primary)
                 || fault instanceof Fault.CutFromEtcd
                 || fault.kind().area() == FaultArea.ETCD;
     }
 
-    private static boolean mayHideOrchestrators(Trouble trouble, InstanceId primary) {
-        var fault = trouble.fault();
+    private static boolean mayHideOrchestrators(InjectedFault injected, InstanceId primary) {
+        var fault = injected.fault();
         return isGeneral(fault)
-                || isCutOff(trouble, primary)
+                || isCutOff(injected, primary)
                 || fault instanceof Fault.CutFromOrchestrators
-                || (fault.kind().area() == FaultArea.NODE && trouble.hits(primary))
+                || (fault.kind().area() == FaultArea.NODE && injected.hits(primary))
                 || fault.kind().area() == FaultArea.ORCHESTRATOR;
     }
 
-    private static boolean isCutOff(Trouble trouble, InstanceId primary) {
-        return trouble.hits(primary)
-                && (trouble.fault() instanceof Fault.NodeCutOff || trouble.fault() instanceof Fault.NodeHalfCutOff);
+    private static boolean isCutOff(InjectedFault injected, InstanceId primary) {
+        return injected.hits(primary)
+                && (injected.fault() instanceof Fault.NodeCutOff || injected.fault() instanceof Fault.NodeHalfCutOff);
     }
 
     private static boolean isGeneral(Fault fault) {
@@ -251,8 +251,8 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     /** The watchdog or its clock stops, or an agent that wakes gets a new deadline. */
-    private static boolean mayProlongAFreeze(Trouble trouble) {
-        var fault = trouble.fault();
+    private static boolean mayProlongAFreeze(InjectedFault injected) {
+        var fault = injected.fault();
         return fault instanceof Fault.DeadmanKilled
                 || fault instanceof Fault.MachineStalled
                 || fault instanceof Fault.ClockRate
@@ -260,29 +260,29 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     private void requireNoBlip(long atNanos, String what) {
-        if (atNanos < scene.healedNanos() && blip().isPresent()) {
+        if (atNanos < observed.healedNanos() && blip().isPresent()) {
             violated(atNanos, what + " after an isolation within pg_failover_delay");
         }
     }
 
     /** The only fault so far but for the loss of orchestrators or clients, if it is an isolation that has ended within the delay. */
-    private Optional<Trouble> blip() {
-        var faults = scene.troubles().all().stream()
-                .filter(trouble -> !(trouble.fault() instanceof Fault.OrchestratorsDown)
-                        && !(trouble.fault() instanceof Fault.CutFromClients))
+    private Optional<InjectedFault> blip() {
+        var faults = observed.faults().all().stream()
+                .filter(injected -> !(injected.fault() instanceof Fault.OrchestratorsDown)
+                        && !(injected.fault() instanceof Fault.CutFromClients))
                 .toList();
         return faults.stream()
                 .filter(cut -> cut.fault() instanceof Fault.NodeCutOff)
                 .findFirst()
                 .filter(cut ->
                         faults.stream().allMatch(other -> other.equals(cut) || hidesFromOrchestrators(other, cut))
-                                && cut.beganNanos() >= scene.builtNanos()
+                                && cut.beganNanos() >= observed.builtNanos()
                                 && delayNanos() >= 2 * SECOND
                                 && cut.endedNanos() - cut.beganNanos() <= delayNanos());
     }
 
     /** Whether the orchestrators had lost that node before, so that the delay counts from its standbys' last WAL. */
-    private static boolean hidesFromOrchestrators(Trouble earlier, Trouble cut) {
+    private static boolean hidesFromOrchestrators(InjectedFault earlier, InjectedFault cut) {
         return earlier.fault() instanceof Fault.CutFromOrchestrators
                 && earlier.on().equals(cut.on())
                 && cut.beganNanos() - earlier.beganNanos() >= CUTS_APART
@@ -290,11 +290,11 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     private long delayNanos() {
-        return scene.journal().filter(ClusterState::isQuorum).isPresent() ? declaredDelayNanos() : 0;
+        return observed.journal().filter(ClusterState::isQuorum).isPresent() ? declaredDelayNanos() : 0;
     }
 
     private long declaredDelayNanos() {
-        return scene.journal()
+        return observed.journal()
                 .flatMap(state -> state.settings().declared(NamedSetting.FAILOVER_DELAY))
                 .flatMap(NamedSetting.FAILOVER_DELAY.parser())
                 .orElse(Duration.ZERO)
@@ -302,6 +302,6 @@ public final class IsolatedPrimariesFreeze implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.ISOLATED_PRIMARIES_FREEZE, atNanos, what);
+        findings.violated(Invariant.ISOLATED_PRIMARIES_FREEZE, atNanos, what);
     }
 }

@@ -3,15 +3,15 @@ package io.matriarch.simulator.invariant.internal.lease;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.WorkBegun;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.WorkBegun;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Vouches;
-import io.matriarch.simulator.invariant.internal.scene.Windows;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExtensions;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExemptions;
 
 /**
  * A3: an agent starts or promotes a primary only while it holds the leader key for its persisted epoch. No timeline
@@ -19,28 +19,28 @@ import io.matriarch.simulator.invariant.internal.scene.Windows;
  */
 public final class KeyBeforePromotion implements Checker {
 
-    private final Scene scene;
-    private final Windows windows;
-    private final Vouches vouches;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final DeadlineExemptions exemptions;
+    private final DeadlineExtensions extensions;
+    private final Findings findings;
 
-    public KeyBeforePromotion(Scene scene, Windows windows, Vouches vouches, Verdicts verdicts) {
-        this.scene = scene;
-        this.windows = windows;
-        this.vouches = vouches;
-        this.verdicts = verdicts;
+    public KeyBeforePromotion(ObservedState observed, DeadlineExemptions exemptions, DeadlineExtensions extensions, Findings findings) {
+        this.observed = observed;
+        this.exemptions = exemptions;
+        this.extensions = extensions;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof WorkBegun(var instance, var work, var accepted)) {
-            if (work.givesWrites() && !isGoingOn(atNanos, instance, work, accepted)) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof WorkBegun(var instance, var work, var accepted)) {
+            if (work.enablesWrites() && !isGoingOn(atNanos, instance, work, accepted)) {
                 judge(atNanos, instance, accepted, "starts " + work.getClass().getSimpleName());
             }
-        } else if (happening instanceof BecameWritable became
-                && scene.isUnderAgent(became.instance())
+        } else if (traceEvent instanceof BecameWritable became
+                && observed.isUnderAgent(became.instance())
                 && isNewTimeline(became)) {
-            judge(atNanos, became.instance(), scene.keyEpoch(), "starts timeline " + became.timeline());
+            judge(atNanos, became.instance(), observed.keyEpoch(), "starts timeline " + became.timeline());
         }
     }
 
@@ -50,24 +50,24 @@ public final class KeyBeforePromotion implements Checker {
      */
     private boolean isGoingOn(long atNanos, InstanceId instance, ServerWork work, Epoch epoch) {
         return work instanceof ServerWork.StartPrimary
-                && scene.holder().isEmpty()
-                && scene.keyEpoch().equals(epoch)
-                && (vouches.standFor(instance, atNanos) || windows.mayNotKnowThatItStoodStill(instance, atNanos));
+                && observed.holder().isEmpty()
+                && observed.keyEpoch().equals(epoch)
+                && (extensions.isExtended(instance, atNanos) || exemptions.mayNotKnowOfPause(instance, atNanos));
     }
 
     private boolean isNewTimeline(BecameWritable became) {
-        var before = scene.lineage().writing(became.instance());
+        var before = observed.timelines().writing(became.instance());
         return before == null || !before.timeline().equals(became.timeline());
     }
 
     private void judge(long atNanos, InstanceId instance, Epoch epoch, String what) {
-        if (scene.isHolder(instance) && scene.keyEpoch().equals(epoch)) {
+        if (observed.isHolder(instance) && observed.keyEpoch().equals(epoch)) {
             return;
         }
-        var excuse = windows.lapseOfAStart(instance, atNanos);
-        excuse.ifPresentOrElse(
-                why -> verdicts.excused(Invariant.KEY_BEFORE_PROMOTION, why),
-                () -> verdicts.violated(
+        var exemption = exemptions.exemptionForStart(instance, atNanos);
+        exemption.ifPresentOrElse(
+                why -> findings.exempted(Invariant.KEY_BEFORE_PROMOTION, why),
+                () -> findings.violated(
                         Invariant.KEY_BEFORE_PROMOTION,
                         atNanos,
                         "%s %s in epoch %s; the leader key is held by %s for epoch %s"
@@ -75,7 +75,7 @@ public final class KeyBeforePromotion implements Checker {
                                         instance,
                                         what,
                                         epoch,
-                                        scene.holder().map(InstanceId::value).orElse("no instance"),
-                                        scene.keyEpoch())));
+                                        observed.holder().map(InstanceId::value).orElse("no instance"),
+                                        observed.keyEpoch())));
     }
 }

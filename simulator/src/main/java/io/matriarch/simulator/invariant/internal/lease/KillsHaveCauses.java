@@ -1,12 +1,12 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.KillOrdered;
-import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.KillOrdered;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 
 /**
  * Unless a fault has hit more than the orchestrators, no writable server is killed. Commands shut it down cleanly, so
@@ -14,20 +14,20 @@ import io.matriarch.simulator.invariant.internal.scene.Verdicts;
  */
 public final class KillsHaveCauses implements Checker {
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
 
-    public KillsHaveCauses(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public KillsHaveCauses(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof KillOrdered(var instance, var by)
-                && scene.isWritable(instance)
-                && scene.troubles().all().stream().noneMatch(KillsHaveCauses::mayHurtServers)) {
-            verdicts.violated(
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof KillOrdered(var instance, var by)
+                && observed.isWritable(instance)
+                && observed.faults().all().stream().noneMatch(KillsHaveCauses::mayHurtServers)) {
+            findings.violated(
                     Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                     atNanos,
                     "PostgreSQL on %s was killed by %s while it accepted writes, although there was no fault"
@@ -35,8 +35,8 @@ public final class KillsHaveCauses implements Checker {
         }
     }
 
-    private static boolean mayHurtServers(Trouble trouble) {
-        return switch (trouble.fault().kind().area()) {
+    private static boolean mayHurtServers(InjectedFault injected) {
+        return switch (injected.fault().kind().area()) {
             case POSTGRES, NODE, NETWORK, ETCD, UPSTREAM -> true;
             case ORCHESTRATOR, OPERATOR -> false;
         };

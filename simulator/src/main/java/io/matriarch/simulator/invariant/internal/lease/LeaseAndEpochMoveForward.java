@@ -8,18 +8,18 @@ import io.matriarch.protocol.event.PromotionStarted;
 import io.matriarch.protocol.event.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.ChangeOverlooked;
-import io.matriarch.simulator.history.Happening.EpochRecorded;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.KeyGone;
-import io.matriarch.simulator.history.Happening.KeyTaken;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.ChangeOverlooked;
+import io.matriarch.simulator.history.TraceEvent.EpochRecorded;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.KeyGone;
+import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Revocations;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Vouches;
+import io.matriarch.simulator.invariant.internal.scene.StandbyDetachments;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExtensions;
 import java.util.Optional;
 
 /**
@@ -30,53 +30,53 @@ import java.util.Optional;
  */
 public final class LeaseAndEpochMoveForward implements Checker {
 
-    private final Scene scene;
-    private final Vouches vouches;
-    private final Revocations revocations;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final DeadlineExtensions extensions;
+    private final StandbyDetachments revocations;
+    private final Findings findings;
     private String lastHolder = "";
     private Epoch lastEpoch = Epoch.NONE;
     private long lastRevision;
 
-    public LeaseAndEpochMoveForward(Scene scene, Vouches vouches, Revocations revocations, Verdicts verdicts) {
-        this.scene = scene;
-        this.vouches = vouches;
+    public LeaseAndEpochMoveForward(ObservedState observed, DeadlineExtensions extensions, StandbyDetachments revocations, Findings findings) {
+        this.observed = observed;
+        this.extensions = extensions;
         this.revocations = revocations;
-        this.verdicts = verdicts;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof KeyTaken taken) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof KeyTaken taken) {
             onTaken(atNanos, taken);
-        } else if (happening instanceof EpochRecorded(var epoch, var by, var revision)) {
-            if (epoch.isBefore(scene.recorded())) {
-                violated(atNanos, "%s recorded epoch %s after epoch %s".formatted(by, epoch, scene.recorded()));
+        } else if (traceEvent instanceof EpochRecorded(var epoch, var by, var revision)) {
+            if (epoch.isBefore(observed.recorded())) {
+                violated(atNanos, "%s recorded epoch %s after epoch %s".formatted(by, epoch, observed.recorded()));
             }
             see(atNanos, revision);
-        } else if (happening instanceof ChangeOverlooked(var written, var changed)) {
+        } else if (traceEvent instanceof ChangeOverlooked(var written, var changed)) {
             violated(
                     atNanos,
                     "the etcd transaction that writes %s would succeed even if %s had changed"
                             .formatted(written, changed));
-        } else if (happening instanceof KeyGone gone) {
+        } else if (traceEvent instanceof KeyGone gone) {
             see(atNanos, gone.revision());
-        } else if (happening instanceof EventPersisted persisted) {
+        } else if (traceEvent instanceof EventPersisted persisted) {
             begun(persisted.event()).ifPresent(epoch -> onBegun(atNanos, epoch));
         }
     }
 
     /** Only the failover that follows the detaching of standbys reuses an epoch. */
     private void onBegun(long atNanos, Epoch epoch) {
-        if (!scene.recorded().isBefore(epoch)) {
+        if (!observed.recorded().isBefore(epoch)) {
             violated(
                     atNanos,
                     "a leader is assigned in epoch %s, but epoch %s is already recorded"
-                            .formatted(epoch, scene.recorded()));
+                            .formatted(epoch, observed.recorded()));
         }
         // In a fork only one of two decisions for an epoch is stored in etcd, which DecisionsReachTheJournal checks.
-        scene.journal()
-                .filter(_ -> !scene.forks().isOpen())
+        observed.journal()
+                .filter(_ -> !observed.forks().isOpen())
                 .filter(state -> !state.epoch().isBefore(epoch))
                 .filter(state -> state.change()
                         .filter(change -> change instanceof LeadershipChange.Revocation
@@ -101,11 +101,11 @@ public final class LeaseAndEpochMoveForward implements Checker {
     }
 
     private void onTaken(long atNanos, KeyTaken taken) {
-        vouches.leader(atNanos)
+        extensions.leader(atNanos)
                 .filter(holder -> !holder.value().equals(taken.holder()))
                 // An instance that has held the key since before the cluster's promotion is a standby leader, and needs
                 // no fencing.
-                .filter(holder -> !lastEpoch.isBefore(scene.promotedIn()) || scene.isWritable(holder))
+                .filter(holder -> !lastEpoch.isBefore(observed.promotedIn()) || observed.isWritable(holder))
                 .ifPresent(other -> revocations
                         .objection(other, taken.epoch())
                         .ifPresent(why -> violated(
@@ -118,11 +118,11 @@ public final class LeaseAndEpochMoveForward implements Checker {
                     atNanos,
                     "%s acquired the leader key for epoch %s after %s held it for epoch %s"
                             .formatted(taken.holder(), taken.epoch(), lastHolder, lastEpoch));
-        } else if (taken.epoch().isBefore(scene.recorded())) {
+        } else if (taken.epoch().isBefore(observed.recorded())) {
             violated(
                     atNanos,
                     "%s acquired the leader key for epoch %s, but epoch %s is already recorded"
-                            .formatted(taken.holder(), taken.epoch(), scene.recorded()));
+                            .formatted(taken.holder(), taken.epoch(), observed.recorded()));
         }
         lastHolder = taken.holder();
         lastEpoch = taken.epoch();
@@ -137,6 +137,6 @@ public final class LeaseAndEpochMoveForward implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.LEASE_AND_EPOCH_MOVE_FORWARD, atNanos, what);
+        findings.violated(Invariant.LEASE_AND_EPOCH_MOVE_FORWARD, atNanos, what);
     }
 }

@@ -5,15 +5,15 @@ import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.PledgeSaved;
-import io.matriarch.simulator.history.Happening.Told;
-import io.matriarch.simulator.history.Happening.WorkBegun;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.PledgeSaved;
+import io.matriarch.simulator.history.TraceEvent.Told;
+import io.matriarch.simulator.history.TraceEvent.WorkBegun;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Windows;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExemptions;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -28,58 +28,58 @@ import java.util.Map;
  */
 public final class NoStaleCommandTakesEffect implements Checker {
 
-    private final Scene scene;
-    private final Windows windows;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final DeadlineExemptions exemptions;
+    private final Findings findings;
 
     /** For each task, whether it was ever ordered in an epoch that was not stale. */
     private final Map<OperationId, Boolean> inTime = new HashMap<>();
 
     private final Map<InstanceId, Assignment> goals = new HashMap<>();
 
-    public NoStaleCommandTakesEffect(Scene scene, Windows windows, Verdicts verdicts) {
-        this.scene = scene;
-        this.windows = windows;
-        this.verdicts = verdicts;
+    public NoStaleCommandTakesEffect(ObservedState observed, DeadlineExemptions exemptions, Findings findings) {
+        this.observed = observed;
+        this.exemptions = exemptions;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof WorkBegun begun) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof WorkBegun begun) {
             onWork(atNanos, begun);
-        } else if (happening instanceof PledgeSaved saved) {
+        } else if (traceEvent instanceof PledgeSaved saved) {
             onPledge(atNanos, saved);
-        } else if (happening instanceof Told(var _, var instance, ToAgent.Perform perform)) {
-            inTime.merge(perform.operation(), !perform.epoch().isBefore(scene.pledgedBy(instance)), Boolean::logicalOr);
+        } else if (traceEvent instanceof Told(var _, var instance, ToAgent.Perform perform)) {
+            inTime.merge(perform.operation(), !perform.epoch().isBefore(observed.persistedEpoch(instance)), Boolean::logicalOr);
         }
     }
 
     private void onWork(long atNanos, WorkBegun begun) {
-        var pledged = scene.pledgedBy(begun.instance());
+        var pledged = observed.persistedEpoch(begun.instance());
         if (begun.accepted().isBefore(pledged)) {
             violated(
                     atNanos,
                     "%s starts %s in epoch %s after it persisted epoch %s"
                             .formatted(begun.instance(), name(begun.work()), begun.accepted(), pledged));
         }
-        if (begun.work().givesWrites() && begun.accepted().isBefore(scene.recorded())) {
+        if (begun.work().enablesWrites() && begun.accepted().isBefore(observed.recorded())) {
             judge(
                     atNanos,
                     begun.instance(),
                     "%s starts %s in epoch %s, but epoch %s is already recorded"
-                            .formatted(begun.instance(), name(begun.work()), begun.accepted(), scene.recorded()));
+                            .formatted(begun.instance(), name(begun.work()), begun.accepted(), observed.recorded()));
         }
     }
 
     private void judge(long atNanos, InstanceId instance, String what) {
-        windows.lapseOfAStart(instance, atNanos)
+        exemptions.exemptionForStart(instance, atNanos)
                 .ifPresentOrElse(
-                        excuse -> verdicts.excused(Invariant.NO_STALE_COMMAND_TAKES_EFFECT, excuse),
+                        exemption -> findings.exempted(Invariant.NO_STALE_COMMAND_TAKES_EFFECT, exemption),
                         () -> violated(atNanos, what));
     }
 
     private void onPledge(long atNanos, PledgeSaved saved) {
-        var before = scene.pledgedBy(saved.instance());
+        var before = observed.persistedEpoch(saved.instance());
         var pledge = saved.pledge();
         if (pledge.accepted().isBefore(before)) {
             violated(
@@ -140,6 +140,6 @@ public final class NoStaleCommandTakesEffect implements Checker {
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.NO_STALE_COMMAND_TAKES_EFFECT, atNanos, what);
+        findings.violated(Invariant.NO_STALE_COMMAND_TAKES_EFFECT, atNanos, what);
     }
 }

@@ -5,17 +5,17 @@ import io.matriarch.protocol.event.ClusterAdopted;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.KeyTaken;
-import io.matriarch.simulator.history.Happening.WriteAcknowledged;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.KeyTaken;
+import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Windows;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExemptions;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Timeline numbers restart when an operator forces a member on an old timeline to be primary, in a failover or an
  * adoption, and after {@code remove --delete-data} has deleted the last writer's data.
  *
- * <p>In async mode, writes under one of the {@link Windows} while another instance holds the leader key count as
+ * <p>In async mode, writes under one of the {@link DeadlineExemptions} while another instance holds the leader key count as
  * exemptions. Writes right after a manual promotion are not attributed to any timeline.
  */
 public final class NoWriteOnAnOldTimeline implements Checker {
 
     private static final long NOT_YET = Long.MAX_VALUE;
 
-    private final Scene scene;
-    private final Windows windows;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final DeadlineExemptions exemptions;
+    private final Findings findings;
     private final Rpo rpo;
     private final Map<InstanceId, Writer> writers = new HashMap<>();
     private final Set<InstanceId> outOfTurn = new HashSet<>();
@@ -61,42 +61,42 @@ public final class NoWriteOnAnOldTimeline implements Checker {
 
     private Writer newest = new Writer();
 
-    public NoWriteOnAnOldTimeline(Scene scene, Windows windows, Verdicts verdicts, Rpo rpo) {
-        this.scene = scene;
-        this.windows = windows;
-        this.verdicts = verdicts;
+    public NoWriteOnAnOldTimeline(ObservedState observed, DeadlineExemptions exemptions, Findings findings, Rpo rpo) {
+        this.observed = observed;
+        this.exemptions = exemptions;
+        this.findings = findings;
         this.rpo = rpo;
         Arrays.fill(firstArrival, NOT_YET);
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof WriteAcknowledged write) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof WriteAcknowledged write) {
             onAcknowledged(atNanos, write);
-        } else if (happening instanceof BecameWritable became) {
+        } else if (traceEvent instanceof BecameWritable became) {
             if (isOutOfTurn(became.instance(), atNanos)) {
                 outOfTurn.add(became.instance());
             } else {
                 begins(became.instance());
             }
-        } else if (scene.beginsAnotherHistory(happening) || removesLastWriter(happening)) {
+        } else if (observed.resetsTimelines(traceEvent) || removesLastWriter(traceEvent)) {
             Arrays.fill(firstArrival, NOT_YET);
             latest = 0;
-        } else if (happening instanceof KeyTaken taken) {
+        } else if (traceEvent instanceof KeyTaken taken) {
             // It was promoted manually, and has then been made primary.
             var leader = InstanceId.parse(taken.holder());
-            if (outOfTurn.contains(leader) && scene.isWritable(leader)) {
+            if (outOfTurn.contains(leader) && observed.isWritable(leader)) {
                 begins(leader);
             }
-        } else if (happening instanceof EventPersisted persisted
+        } else if (traceEvent instanceof EventPersisted persisted
                 && persisted.event() instanceof FailoverStarted started) {
             forced = isForced(started.evidence()) ? started.to() : null;
-        } else if (happening instanceof EventPersisted persisted
+        } else if (traceEvent instanceof EventPersisted persisted
                 && persisted.event() instanceof ClusterAdopted adopted
                 && isForced(adopted.evidence())
                 && adopted.timeline().value() < latest) {
@@ -104,10 +104,10 @@ public final class NoWriteOnAnOldTimeline implements Checker {
         }
     }
 
-    private boolean removesLastWriter(Happening happening) {
-        return happening instanceof Happening.DataReplaced replaced
+    private boolean removesLastWriter(TraceEvent traceEvent) {
+        return traceEvent instanceof TraceEvent.DataReplaced replaced
                 && newest.equals(writers.get(replaced.instance()))
-                && scene.journal()
+                && observed.journal()
                         .flatMap(ClusterState::removal)
                         .filter(removal -> removal.deleteData())
                         .isPresent();
@@ -129,8 +129,8 @@ public final class NoWriteOnAnOldTimeline implements Checker {
     }
 
     private boolean isOutOfTurn(InstanceId instance, long atNanos) {
-        return windows.isPromotedByHand(instance, atNanos)
-                || (!rpo.isAlwaysQuorum() && windows.isOutOfTurn(instance, atNanos));
+        return exemptions.isPromotedByHand(instance, atNanos)
+                || (!rpo.isAlwaysQuorum() && exemptions.isOutOfTurn(instance, atNanos));
     }
 
     private void onAcknowledged(long atNanos, WriteAcknowledged write) {
@@ -168,15 +168,15 @@ public final class NoWriteOnAnOldTimeline implements Checker {
     }
 
     private void judge(long atNanos, WriteAcknowledged write, String what) {
-        var excuse = rpo.isAlwaysQuorum() ? Optional.<String>empty() : windows.lapse(write.by(), atNanos);
-        if (excuse.isPresent()) {
-            verdicts.excused(Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, excuse.get());
+        var exemption = rpo.isAlwaysQuorum() ? Optional.<String>empty() : exemptions.exemption(write.by(), atNanos);
+        if (exemption.isPresent()) {
+            findings.exempted(Invariant.NO_WRITE_ON_AN_OLD_TIMELINE, exemption.get());
             return;
         }
-        verdicts.violated(
+        findings.violated(
                 Invariant.NO_WRITE_ON_AN_OLD_TIMELINE,
                 atNanos,
                 "%s acknowledged write %d on timeline %s %s; writable instances: %s"
-                        .formatted(write.by(), write.write(), write.timeline(), what, scene.writable()));
+                        .formatted(write.by(), write.write(), write.timeline(), what, observed.writable()));
     }
 }

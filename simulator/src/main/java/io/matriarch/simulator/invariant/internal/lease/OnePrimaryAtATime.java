@@ -1,23 +1,23 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Revocations;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.StandbyDetachments;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 
 /** No server becomes writable while another is, under Matriarch or Patroni. One whose synchronous standbys were detached acknowledges nothing, and does not count. */
-public record OnePrimaryAtATime(Scene scene, Revocations revocations, Verdicts verdicts) implements Checker {
+public record OnePrimaryAtATime(ObservedState observed, StandbyDetachments revocations, Findings findings) implements Checker {
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.BecameWritable became && !revocations.isRevoked(became.instance())) {
-            scene.writable().stream()
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.BecameWritable became && !revocations.isDetached(became.instance())) {
+            observed.writable().stream()
                     .filter(other -> !other.equals(became.instance())
-                            && !revocations.isRevoked(other)
-                            && (scene.isUnderAgent(other) || !isDetached(other)))
-                    .forEach(other -> verdicts.violated(
+                            && !revocations.isDetached(other)
+                            && (observed.isUnderAgent(other) || !isDetached(other)))
+                    .forEach(other -> findings.violated(
                             Invariant.NO_WRITE_ON_AN_OLD_TIMELINE,
                             atNanos,
                             "%s becomes writable while %s is".formatted(became.instance(), other)));
@@ -26,11 +26,11 @@ public record OnePrimaryAtATime(Scene scene, Revocations revocations, Verdicts v
 
     /** etcd has no synchronous set of a primary that no agent took over, so every other member has to have left it. */
     private boolean isDetached(InstanceId primary) {
-        return scene.journal()
+        return observed.journal()
                 .filter(state -> state.isQuorum()
                         && state.instances().keySet().stream()
                                 .allMatch(id -> id.equals(primary)
-                                        || scene.pledgedBy(id).equals(state.epoch())))
+                                        || observed.persistedEpoch(id).equals(state.epoch())))
                 .isPresent();
     }
 }

@@ -3,11 +3,11 @@ package io.matriarch.simulator.invariant.internal.lease;
 import io.matriarch.protocol.cluster.Lifecycle;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,23 +23,23 @@ public final class OnlyMembersAct implements Checker {
 
     private static final long STORED_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final Set<InstanceId> running = new TreeSet<>();
     private final Map<InstanceId, Long> removedAt = new TreeMap<>();
 
-    public OnlyMembersAct(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public OnlyMembersAct(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.CopyActed(var instance) ->
+    public void on(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.CopyActed(var instance) ->
                 violated(atNanos, "a copy of the machine of %s acts in its name".formatted(instance));
-            case Happening.AgentEnded ended -> running.remove(ended.instance());
-            case Happening.AgentStarted(var instance) -> {
+            case TraceEvent.AgentEnded ended -> running.remove(ended.instance());
+            case TraceEvent.AgentStarted(var instance) -> {
                 running.add(instance);
                 if (couldKnow(instance, atNanos, STORED_NANOS)) {
                     violated(atNanos, "the agent of %s starts after its removal".formatted(instance));
@@ -47,7 +47,7 @@ public final class OnlyMembersAct implements Checker {
             }
             default -> {}
         }
-        scene.journal()
+        observed.journal()
                 .ifPresent(state -> state.incarnations()
                         .ifPresent(all -> all.keySet().forEach(id -> {
                             if (state.lifecycle() != Lifecycle.MANAGED
@@ -67,12 +67,12 @@ public final class OnlyMembersAct implements Checker {
     /** Whether it was removed so long ago, and nothing has kept that from it since. */
     private boolean couldKnow(InstanceId instance, long atNanos, long forNanos) {
         return atNanos - removedAt.getOrDefault(instance, atNanos) > forNanos
-                && scene.troubles().felt(atNanos, NOTICED_NANOS).stream()
-                        .allMatch(trouble -> trouble.fault() instanceof Fault.Command
-                                || trouble.fault() instanceof Fault.HostCrashed);
+                && observed.faults().active(atNanos, NOTICED_NANOS).stream()
+                        .allMatch(injected -> injected.fault() instanceof Fault.Command
+                                || injected.fault() instanceof Fault.HostCrashed);
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.ONLY_MEMBERS_ACT, atNanos, what);
+        findings.violated(Invariant.ONLY_MEMBERS_ACT, atNanos, what);
     }
 }

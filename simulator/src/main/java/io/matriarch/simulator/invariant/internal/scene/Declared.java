@@ -21,13 +21,13 @@ public final class Declared {
     private Declared() {}
 
     /** Whether it may ever be promoted. */
-    public static boolean toLead(InstanceSpec spec) {
+    public static boolean mayBePromoted(InstanceSpec spec) {
         return (spec.role() == DeclaredRole.PRIMARY || spec.role() == DeclaredRole.REPLICA)
                 && tags(spec).filter(PatroniTags::nofailover).isEmpty();
     }
 
     /** Whether writes may wait for it. */
-    public static boolean toAcknowledge(InstanceSpec spec) {
+    public static boolean mayBeSynchronous(InstanceSpec spec) {
         return spec.role() != DeclaredRole.DELAYED
                 && tags(spec).filter(PatroniTags::nosync).isEmpty();
     }
@@ -53,7 +53,7 @@ public final class Declared {
     }
 
     /** Whether the primary may commit with no standby left. */
-    public static boolean toGoOnAlone(ClusterSettings settings) {
+    public static boolean mayCommitAlone(ClusterSettings settings) {
         return settings.declared(NamedSetting.SYNC_STRICT).equals(Optional.of("false"));
     }
 
@@ -73,7 +73,7 @@ public final class Declared {
 
     private static int syncRank(ClusterState state, InstanceId id) {
         var spec = state.instance(id).orElseThrow().spec();
-        return toLead(spec)
+        return mayBePromoted(spec)
                 ? tags(spec)
                         .flatMap(PatroniTags::others)
                         .map(all -> all.get("sync_priority"))

@@ -17,7 +17,7 @@ public final class DeclaredZones {
     }
 
     /** Whether {@code standby} is not to be synchronous while one in another zone is. */
-    public static boolean isTooNear(ClusterState state, InstanceId primary, InstanceId standby) {
+    public static boolean isInPrimaryZone(ClusterState state, InstanceId primary, InstanceId standby) {
         return !sync(state.settings()).equals("off") && zone(state, primary).equals(zone(state, standby));
     }
 

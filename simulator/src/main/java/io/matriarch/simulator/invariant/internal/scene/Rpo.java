@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant.internal.scene;
 
 import io.matriarch.protocol.event.ClusterReconfigured;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 
 /**
  * The largest {@code pg_rpo} ever declared, because a change takes a while to apply. Writes that synchronous standbys
@@ -19,8 +19,8 @@ public final class Rpo {
         this.bytes = bytes;
     }
 
-    public void on(Happening happening) {
-        if (happening instanceof EventPersisted persisted && persisted.event() instanceof ClusterReconfigured changed) {
+    public void on(TraceEvent traceEvent) {
+        if (traceEvent instanceof EventPersisted persisted && persisted.event() instanceof ClusterReconfigured changed) {
             bytes = Math.max(bytes, changed.settings().rpoBytes());
         }
     }

@@ -3,14 +3,14 @@ package io.matriarch.simulator.invariant.internal.sync;
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.internal.failover.WhoCanLeadLeads;
+import io.matriarch.simulator.invariant.internal.failover.EligibleStandbyIsPromoted;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Declared;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 
 /**
@@ -19,49 +19,49 @@ import java.time.Duration;
  */
 public final class CommitsGoOnWithoutStandbys implements Checker {
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final long rtoNanos;
     private long sinceNanos;
 
-    public CommitsGoOnWithoutStandbys(Scene scene, Verdicts verdicts, Duration rto) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public CommitsGoOnWithoutStandbys(ObservedState observed, Findings findings, Duration rto) {
+        this.observed = observed;
+        this.findings = findings;
         this.rtoNanos = rto.toNanos();
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public boolean hearsReports() {
+    public boolean needsReports() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.WriteAcknowledged
-                || happening instanceof Happening.BecameWritable
-                || !scene.isBuilt()
-                || scene.journal().filter(CommitsGoOnWithoutStandbys::applies).isEmpty()) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.WriteAcknowledged
+                || traceEvent instanceof TraceEvent.BecameWritable
+                || !observed.isBuilt()
+                || observed.journal().filter(CommitsGoOnWithoutStandbys::applies).isEmpty()) {
             sinceNanos = atNanos;
-        } else if (atNanos - sinceNanos > rtoNanos && atNanos - scene.troubles().lastStirNanos() > rtoNanos) {
+        } else if (atNanos - sinceNanos > rtoNanos && atNanos - observed.faults().lastDisturbanceNanos() > rtoNanos) {
             sinceNanos = atNanos;
-            if (scene.isOffline()
-                    && scene.troubles().felt(atNanos, 0).stream()
-                            .anyMatch(trouble -> trouble.fault() instanceof Fault.OrchestratorsDown)) {
-                scene.holder()
-                        .filter(scene::isWritable)
-                        .ifPresent(_ -> verdicts.excused(
+            if (observed.isOffline()
+                    && observed.faults().active(atNanos, 0).stream()
+                            .anyMatch(injected -> injected.fault() instanceof Fault.OrchestratorsDown)) {
+                observed.holder()
+                        .filter(observed::isWritable)
+                        .ifPresent(_ -> findings.exempted(
                                 Invariant.OUTAGE_WITHIN_RTO, Exemption.OFFLINE_WITHOUT_ORCHESTRATOR.reason()));
                 return;
             }
-            scene.holder()
+            observed.holder()
                     .filter(primary ->
-                            scene.outside().isEmpty() && scene.isWritable(primary) && isUndisturbed(atNanos, primary))
-                    .ifPresent(primary -> verdicts.violated(
+                            observed.externalUpstream().isEmpty() && observed.isWritable(primary) && isUndisturbed(atNanos, primary))
+                    .ifPresent(primary -> findings.violated(
                             Invariant.OUTAGE_WITHIN_RTO,
                             atNanos,
                             "%s has acknowledged no commit for %d s although pg_sync_strict is false"
@@ -71,15 +71,15 @@ public final class CommitsGoOnWithoutStandbys implements Checker {
 
     /** In a release the agents make no changes, and Patroni is still paused. O3 applies then. */
     private static boolean applies(ClusterState state) {
-        return Declared.toGoOnAlone(state.settings())
+        return Declared.mayCommitAlone(state.settings())
                 && state.handover()
                         .filter(handover -> !handover.kind().adopts())
                         .isEmpty();
     }
 
     private boolean isUndisturbed(long atNanos, InstanceId primary) {
-        return scene.troubles().felt(atNanos, rtoNanos).stream()
-                .filter(trouble -> !(trouble.fault() instanceof Fault.Unattended))
-                .noneMatch(trouble -> trouble.hits(primary) || WhoCanLeadLeads.holdsUp(scene, trouble));
+        return observed.faults().active(atNanos, rtoNanos).stream()
+                .filter(injected -> !(injected.fault() instanceof Fault.Unattended))
+                .noneMatch(injected -> injected.hits(primary) || EligibleStandbyIsPromoted.blocksFailover(observed, injected));
     }
 }

@@ -2,14 +2,14 @@ package io.matriarch.simulator.invariant.internal.sync;
 
 import io.matriarch.protocol.cluster.StandbySet;
 import io.matriarch.protocol.event.ClusterRegistered;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.DeclaredZones;
 import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 
 /**
  * With {@code pg_cross_zone_sync: require}, every acknowledged write is on a disk outside the zone of its primary, once that primary has
@@ -17,45 +17,45 @@ import io.matriarch.simulator.invariant.internal.scene.Verdicts;
  */
 public final class CommitsReachAnotherZone implements Checker {
 
-    private final Scene scene;
+    private final ObservedState observed;
     private final Disks disks;
     private final Rpo rpo;
-    private final Verdicts verdicts;
+    private final Findings findings;
     private boolean required;
     private boolean synchronous;
 
-    public CommitsReachAnotherZone(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
-        this.scene = scene;
+    public CommitsReachAnotherZone(ObservedState observed, Disks disks, Rpo rpo, Findings findings) {
+        this.observed = observed;
         this.disks = disks;
         this.rpo = rpo;
-        this.verdicts = verdicts;
+        this.findings = findings;
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (happening instanceof Happening.WriteAcknowledged write) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (traceEvent instanceof TraceEvent.WriteAcknowledged write) {
             if (required && synchronous && rpo.isAlwaysQuorum()) {
                 judge(atNanos, write);
             }
-        } else if (happening instanceof Happening.StandbysRecorded(var record, var _)) {
+        } else if (traceEvent instanceof TraceEvent.StandbysRecorded(var record, var _)) {
             synchronous = !record.inForce().contains(StandbySet.NONE);
-        } else if (happening instanceof Happening.EventPersisted persisted
+        } else if (traceEvent instanceof TraceEvent.EventPersisted persisted
                 && persisted.event() instanceof ClusterRegistered registered) {
             required = DeclaredZones.sync(registered.settings()).equals("require");
         }
     }
 
-    private void judge(long atNanos, Happening.WriteAcknowledged write) {
-        var state = scene.journal().orElseThrow();
+    private void judge(long atNanos, TraceEvent.WriteAcknowledged write) {
+        var state = observed.journal().orElseThrow();
         if (state.instances().keySet().stream()
-                .filter(id -> !DeclaredZones.isTooNear(state, write.by(), id))
+                .filter(id -> !DeclaredZones.isInPrimaryZone(state, write.by(), id))
                 .allMatch(id -> disks.share(id, write.by(), write.timeline(), write.end()) == Disks.Share.LESS)) {
-            verdicts.violated(
+            findings.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
                     "write %d, ending at %s, is acknowledged by %s, but no standby in another zone has it"

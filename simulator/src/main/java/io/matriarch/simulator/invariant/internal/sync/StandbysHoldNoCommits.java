@@ -6,13 +6,13 @@ import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.internal.OperatorCommand;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Trouble;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Declared;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,8 +46,8 @@ public final class StandbysHoldNoCommits implements Checker {
     /** For so long after its end a fault of anything but a standby may delay a decision. */
     private static final long AFTERMATH_NANOS = Duration.ofSeconds(20).toNanos();
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private final SortedMap<InstanceId, List<Long>> returns = new TreeMap<>();
     private final SortedMap<InstanceId, Long> streamingSince = new TreeMap<>();
     private final List<Long> stalls = new ArrayList<>();
@@ -56,48 +56,48 @@ public final class StandbysHoldNoCommits implements Checker {
     private long strictUntilNanos;
     private boolean isJudged;
 
-    public StandbysHoldNoCommits(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public StandbysHoldNoCommits(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        if (scene.journal().filter(StandbysHoldNoCommits::applies).isEmpty()) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        if (observed.journal().filter(StandbysHoldNoCommits::applies).isEmpty()) {
             strictUntilNanos = atNanos;
         }
         if (record != null && !isJudged) {
             judgeRecord(atNanos, record);
         }
-        if (happening instanceof Happening.CommitHeld(var primary, var waited)) {
+        if (traceEvent instanceof TraceEvent.CommitHeld(var primary, var waited)) {
             judgeWait(atNanos, primary, waited);
-        } else if (happening instanceof Happening.StandbysRecorded(var next, var _)) {
+        } else if (traceEvent instanceof TraceEvent.StandbysRecorded(var next, var _)) {
             if (record == null || !record.epoch().equals(next.epoch())) {
                 returns.clear();
-            } else if (record.current().isEmpty() && scene.isBuilt()) {
+            } else if (record.current().isEmpty() && observed.isBuilt()) {
                 next.current().standbys().forEach(standby -> judgeReturn(atNanos, standby));
             }
             record = next;
             recordedNanos = atNanos;
             isJudged = false;
-        } else if (happening instanceof Happening.StreamingBegan began) {
+        } else if (traceEvent instanceof TraceEvent.StreamingBegan began) {
             streamingSince.put(began.instance(), atNanos);
-        } else if (happening instanceof Happening.StreamingEnded(var instance, var _)) {
+        } else if (traceEvent instanceof TraceEvent.StreamingEnded(var instance, var _)) {
             streamingSince.remove(instance);
         }
     }
 
     private void judgeWait(long atNanos, InstanceId primary, Duration waited) {
         var isUnattended = felt(atNanos, waited.toNanos()).stream()
-                .anyMatch(trouble -> trouble.fault() instanceof Fault.Unattended);
+                .anyMatch(injected -> injected.fault() instanceof Fault.Unattended);
         if (waited.toNanos() > (isUnattended ? HELD_UNATTENDED_NANOS : HELD_NANOS)
                 && onlyStandbysFail(atNanos, waited.toNanos(), primary)) {
-            verdicts.violated(
+            findings.violated(
                     Invariant.OUTAGE_WITHIN_RTO,
                     atNanos,
                     "a commit on %s has waited %d ms for standbys although the cluster is not strict"
@@ -109,7 +109,7 @@ public final class StandbysHoldNoCommits implements Checker {
         }
         if (stalls.size() > MOST_STALLS && onlyStandbysFail(atNanos, SERIES_NANOS, primary)) {
             stalls.clear();
-            verdicts.violated(
+            findings.violated(
                     Invariant.NO_FLAPPING, atNanos, "commits on %s have stalled 7 times in 30 s".formatted(primary));
         }
     }
@@ -121,13 +121,13 @@ public final class StandbysHoldNoCommits implements Checker {
             return;
         }
         var lately = times.stream().filter(time -> atNanos - time < FLAPS_NANOS).count();
-        var isSlow = scene.troubles().felt(atNanos, 0).stream()
-                .anyMatch(trouble -> trouble.hits(standby)
-                        && trouble.fault() instanceof Fault.ReplicationSlow(var _, var seconds)
+        var isSlow = observed.faults().active(atNanos, 0).stream()
+                .anyMatch(injected -> injected.hits(standby)
+                        && injected.fault() instanceof Fault.ReplicationSlow(var _, var seconds)
                         && seconds >= SLOW_SECONDS
-                        && atNanos - trouble.beganNanos() > HELD_NANOS);
+                        && atNanos - injected.beganNanos() > HELD_NANOS);
         if (isSlow || lately > MOST_RETURNS) {
-            verdicts.violated(
+            findings.violated(
                     Invariant.NO_FLAPPING,
                     atNanos,
                     "commits wait for %s again although it %s"
@@ -145,7 +145,7 @@ public final class StandbysHoldNoCommits implements Checker {
             if (hasShrunk(record)
                     && primary(atNanos, SHRINKS_NANOS).isPresent()
                     && record.current().standbys().stream().allMatch(id -> isWell(atNanos, id, HELD_NANOS * 2))) {
-                verdicts.violated(
+                findings.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
                         "3 s after the set has shrunk to %s, a failover still depends on %s"
@@ -167,21 +167,21 @@ public final class StandbysHoldNoCommits implements Checker {
             return;
         }
         for (var standby : streamingSince.keySet()) {
-            var faults = scene.troubles().all().stream()
-                    .filter(trouble -> trouble.hits(standby))
+            var faults = observed.faults().all().stream()
+                    .filter(injected -> injected.hits(standby))
                     .count();
             var nanos = RETURNS_NANOS * Math.max(1, faults);
             if (faults <= MOST_RETURNS
                     && isWell(atNanos, standby, nanos)
-                    && scene.journal()
+                    && observed.journal()
                             .flatMap(state -> state.instance(standby))
-                            .filter(member -> Declared.toLead(member.spec()) && Declared.toAcknowledge(member.spec()))
+                            .filter(member -> Declared.mayBePromoted(member.spec()) && Declared.mayBeSynchronous(member.spec()))
                             .filter(member ->
                                     member.spec().patroni().replicatefrom().isEmpty())
                             .isPresent()
                     && primary(atNanos, atNanos - recordedNanos).isPresent()) {
                 isJudged = true;
-                verdicts.violated(
+                findings.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
                         "%s has streamed for %d s, but the primary still commits alone"
@@ -193,38 +193,38 @@ public final class StandbysHoldNoCommits implements Checker {
 
     private boolean isWell(long atNanos, InstanceId standby, long forNanos) {
         return atNanos - streamingSince.getOrDefault(standby, atNanos) >= forNanos
-                && scene.troubles().felt(atNanos, forNanos).stream().noneMatch(trouble -> trouble.hits(standby));
+                && observed.faults().active(atNanos, forNanos).stream().noneMatch(injected -> injected.hits(standby));
     }
 
     /** The primary, if only standbys have failed for that long. */
     private Optional<InstanceId> primary(long atNanos, long forNanos) {
-        return scene.holder().filter(scene::isWritable).filter(primary -> onlyStandbysFail(atNanos, forNanos, primary));
+        return observed.holder().filter(observed::isWritable).filter(primary -> onlyStandbysFail(atNanos, forNanos, primary));
     }
 
     private boolean onlyStandbysFail(long atNanos, long forNanos, InstanceId primary) {
-        return scene.isBuilt()
-                && Math.max(atNanos - forNanos, scene.builtNanos()) > strictUntilNanos
-                && scene.outside().isEmpty()
-                && felt(atNanos, forNanos).stream().allMatch(trouble -> spares(trouble, primary));
+        return observed.isBuilt()
+                && Math.max(atNanos - forNanos, observed.builtNanos()) > strictUntilNanos
+                && observed.externalUpstream().isEmpty()
+                && felt(atNanos, forNanos).stream().allMatch(injected -> spares(injected, primary));
     }
 
     private static boolean applies(ClusterState state) {
         return state.lifecycle() == Lifecycle.MANAGED
                 && state.handover().isEmpty()
                 && state.settings().rpoBytes() == 0
-                && Declared.toGoOnAlone(state.settings());
+                && Declared.mayCommitAlone(state.settings());
     }
 
-    private List<Trouble> felt(long atNanos, long forNanos) {
-        return scene.troubles().felt(atNanos, forNanos + AFTERMATH_NANOS);
+    private List<InjectedFault> felt(long atNanos, long forNanos) {
+        return observed.faults().active(atNanos, forNanos + AFTERMATH_NANOS);
     }
 
-    private static boolean spares(Trouble trouble, InstanceId primary) {
-        var fault = trouble.fault();
+    private static boolean spares(InjectedFault injected, InstanceId primary) {
+        var fault = injected.fault();
         return fault instanceof Fault.Pause
                 || fault instanceof Fault.OrchestratorsDown
                 || fault instanceof Fault.Switchover
                 || fault.equals(new Fault.Command(OperatorCommand.HANDS_OFF))
-                || (fault instanceof Fault.OnNodes && !(fault instanceof Fault.Unattended) && !trouble.hits(primary));
+                || (fault instanceof Fault.OnNodes && !(fault instanceof Fault.Unattended) && !injected.hits(primary));
     }
 }

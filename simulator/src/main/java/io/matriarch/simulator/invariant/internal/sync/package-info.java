@@ -1,4 +1,4 @@
-/** Checkers of the synchronous standbys. Open {@link WhatIsAcknowledgedIsHeld} first. */
+/** Checkers of the synchronous standbys. Open {@link AcknowledgedWritesAreReplicated} first. */
 @NullMarked
 package io.matriarch.simulator.invariant.internal.sync;
 

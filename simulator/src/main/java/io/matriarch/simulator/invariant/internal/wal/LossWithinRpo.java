@@ -10,21 +10,21 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.EventPersisted;
-import io.matriarch.simulator.history.Happening.KeyTaken;
-import io.matriarch.simulator.history.Happening.Told;
-import io.matriarch.simulator.history.Happening.WriteAcknowledged;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.history.TraceEvent.KeyTaken;
+import io.matriarch.simulator.history.TraceEvent.Told;
+import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Truth;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Revocations;
+import io.matriarch.simulator.invariant.internal.scene.StandbyDetachments;
 import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
-import io.matriarch.simulator.invariant.internal.scene.Windows;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
+import io.matriarch.simulator.invariant.internal.scene.DeadlineExemptions;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Losses;
 import io.matriarch.simulator.time.VirtualTime;
@@ -42,7 +42,7 @@ import java.util.Optional;
  * and is shown as loss. Writes acknowledged after the successor was chosen count against {@code pg_rpo} alone. If the
  * old primary was taken for fenced, none of them may be lost, unless it restarted without etcd before the successor was
  * told. A switchover, a restart or a promotion without a decision may lose nothing, and each decision covers one
- * promotion. Exempt, and named in the loss, are forced failovers, writes under one of the {@link Windows}, and a chosen
+ * promotion. Exempt, and named in the loss, are forced failovers, writes under one of the {@link DeadlineExemptions}, and a chosen
  * candidate that loses WAL in a power failure.
  */
 public final class LossWithinRpo implements Checker {
@@ -53,10 +53,10 @@ public final class LossWithinRpo implements Checker {
     /** An async primary checks its lag every 250 ms; the documented remainder beyond {@code pg_rpo} is what it writes in this time. */
     private static final Duration BETWEEN_TWO_CHECKS = Duration.ofMillis(500);
 
-    private final Scene scene;
-    private final Windows windows;
-    private final Revocations revocations;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final DeadlineExemptions exemptions;
+    private final StandbyDetachments revocations;
+    private final Findings findings;
     private final Rpo rpo;
     private final Losses losses;
     private final Map<InstanceId, Decided> pending = new HashMap<>();
@@ -72,7 +72,7 @@ public final class LossWithinRpo implements Checker {
     /** Manually promoted instances. They count only once they acquire the leader key. */
     private final Map<InstanceId, BecameWritable> byHand = new HashMap<>();
 
-    private final List<Happening.WalLost> lostByDisks = new ArrayList<>();
+    private final List<TraceEvent.WalLost> lostByDisks = new ArrayList<>();
     private final List<Loss> all = new ArrayList<>();
 
     /**
@@ -84,56 +84,56 @@ public final class LossWithinRpo implements Checker {
      */
     private record Decided(long atNanos, long mayLoseBytes, boolean forced, Optional<InstanceId> fenced, Lsn known) {}
 
-    public LossWithinRpo(Scene scene, Windows windows, Revocations revocations, Verdicts verdicts, Rpo rpo) {
-        this.scene = scene;
-        this.windows = windows;
+    public LossWithinRpo(ObservedState observed, DeadlineExemptions exemptions, StandbyDetachments revocations, Findings findings, Rpo rpo) {
+        this.observed = observed;
+        this.exemptions = exemptions;
         this.revocations = revocations;
-        this.verdicts = verdicts;
+        this.findings = findings;
         this.rpo = rpo;
-        this.losses = new Losses(scene.lineage());
+        this.losses = new Losses(observed.timelines());
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        losses.on(atNanos, happening);
-        if (happening instanceof WriteAcknowledged write) {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        losses.on(atNanos, traceEvent);
+        if (traceEvent instanceof WriteAcknowledged write) {
             losses.acknowledged(atNanos, write, window(atNanos, write));
-        } else if (happening instanceof KeyTaken(var holder, var _, var _)) {
+        } else if (traceEvent instanceof KeyTaken(var holder, var _, var _)) {
             keysTaken.put(holder, atNanos);
             Optional.ofNullable(byHand.remove(InstanceId.parse(holder)))
-                    .filter(became -> scene.isWritable(became.instance()))
+                    .filter(became -> observed.isWritable(became.instance()))
                     .ifPresent(became -> leads(atNanos, became));
-        } else if (happening instanceof Told(var _, var instance, ToAgent.Assign(Assignment.Lead _))) {
+        } else if (traceEvent instanceof Told(var _, var instance, ToAgent.Assign(Assignment.Lead _))) {
             toldToLead.putIfAbsent(instance, atNanos);
-        } else if (happening instanceof Happening.WalLost lost && lost.traceless()) {
+        } else if (traceEvent instanceof TraceEvent.WalLost lost && lost.traceless()) {
             lostByDisks.add(lost);
-        } else if (happening instanceof EventPersisted persisted) {
+        } else if (traceEvent instanceof EventPersisted persisted) {
             onEvent(atNanos, persisted.writer(), persisted.event());
         }
     }
 
     /** The holder of the leader key needs no exemption, and quorum mode has none. */
     private String window(long atNanos, WriteAcknowledged write) {
-        return scene.isHolder(write.by()) || rpo.isAlwaysQuorum()
+        return observed.isHolder(write.by()) || rpo.isAlwaysQuorum()
                 ? ""
-                : windows.lapse(write.by(), atNanos).orElse("");
+                : exemptions.exemption(write.by(), atNanos).orElse("");
     }
 
     /** Called after the observed state has applied {@code became}. */
     public void after(long atNanos, BecameWritable became) {
-        if (windows.isKeptFromEtcd(became.instance(), atNanos)) {
+        if (exemptions.isKeptFromEtcd(became.instance(), atNanos)) {
             backUnnoticed.put(became.instance(), atNanos);
         }
         // A primary whose standbys are detached acknowledges nothing, even if its successor's key was deleted manually.
         var outOfTurn = rpo.isAlwaysQuorum()
-                ? revocations.isRevoked(became.instance()) && !scene.isHolder(became.instance())
-                : windows.isOutOfTurn(became.instance(), atNanos);
-        if (windows.isPromotedByHand(became.instance(), atNanos)) {
+                ? revocations.isDetached(became.instance()) && !observed.isHolder(became.instance())
+                : exemptions.isOutOfTurn(became.instance(), atNanos);
+        if (exemptions.isPromotedByHand(became.instance(), atNanos)) {
             byHand.put(became.instance(), became);
         } else if (!outOfTurn) {
             leads(atNanos, became);
@@ -171,15 +171,15 @@ public final class LossWithinRpo implements Checker {
     private Lsn known(String writer, long atNanos, FailoverStarted event) {
         var decided = Duration.between(VirtualTime.START, event.at()).toNanos();
         var most = Lsn.ZERO;
-        for (var orchestrator : scene.hearsay().orchestratorsOf(writer)) {
-            for (var word : scene.hearsay()
+        for (var orchestrator : observed.receivedReports().orchestratorsOf(writer)) {
+            for (var word : observed.receivedReports()
                     .known(orchestrator, Math.min(atNanos, decided))
                     .values()) {
                 var leader = event.from().equals(Optional.of(word.report().instance()));
                 most = most.max(Optional.of(word.report().postgres())
                         .flatMap(PostgresReport::position)
                         .orElseGet(() -> leader
-                                ? scene.hearsay()
+                                ? observed.receivedReports()
                                         .lastEnd(orchestrator, word.report().instance())
                                 : Lsn.ZERO));
             }
@@ -188,13 +188,13 @@ public final class LossWithinRpo implements Checker {
     }
 
     @Override
-    public void end(long atNanos, Truth truth) {
+    public void end(long atNanos, FinalState finalState) {
         for (var gone : losses.count()) {
             judge(gone, Optional.ofNullable(carriedOut.get(gone.atNanos())));
         }
     }
 
-    private void judge(Losses.Gone gone, Optional<Decided> decided) {
+    private void judge(Losses.LostWrites gone, Optional<Decided> decided) {
         var mayLose = decided.map(Decided::mayLoseBytes).orElse(0L);
         var late = decided.filter(d -> d.atNanos() < gone.lastSentNanos()).isPresent();
         var knownLost = decided.filter(_ -> !late)
@@ -204,7 +204,7 @@ public final class LossWithinRpo implements Checker {
         if (excluded.isEmpty()
                 && late
                 && decided.filter(d -> isHeldForFenced(d, gone)).isPresent()) {
-            verdicts.violated(
+            findings.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     gone.atNanos(),
                     "%s was not fenced: it acknowledged writes after its successor was chosen, and they are lost when %s becomes writable"
@@ -214,10 +214,10 @@ public final class LossWithinRpo implements Checker {
                     mayLose == 0 || knownLost > mayLose ? 0 : losses.mostAcknowledgedWithin(BETWEEN_TWO_CHECKS, gone);
             if (gone.bytes() - mayLose <= remainder) {
                 excluded = Optional.of(Exemption.WRITTEN_BETWEEN_TWO_CHECKS.reason());
-            } else if (remainder > 0 && windows.isLagUnchecked(gone.from(), gone.lastSentNanos())) {
+            } else if (remainder > 0 && exemptions.isLagUnchecked(gone.from(), gone.lastSentNanos())) {
                 excluded = Optional.of(Exemption.LAG_NOT_CHECKED.reason());
             } else {
-                verdicts.violated(
+                findings.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         gone.atNanos(),
                         "%d acknowledged writes of %s (%d bytes) are lost when %s becomes writable; the limit is %d bytes%s"
@@ -242,7 +242,7 @@ public final class LossWithinRpo implements Checker {
      * False if it has acquired the key again or restarted in place since; it may then write until it learns of its
      * successor.
      */
-    private boolean isHeldForFenced(Decided decided, Losses.Gone gone) {
+    private boolean isHeldForFenced(Decided decided, Losses.LostWrites gone) {
         var old = gone.from();
         var back = backUnnoticed.getOrDefault(old, 0L);
         return decided.fenced().filter(old::equals).isPresent()
@@ -254,7 +254,7 @@ public final class LossWithinRpo implements Checker {
         return one.isAtLeast(other) ? other : one;
     }
 
-    private Optional<String> exclusion(Losses.Gone gone, Optional<Decided> decided) {
+    private Optional<String> exclusion(Losses.LostWrites gone, Optional<Decided> decided) {
         if (decided.filter(Decided::forced).isPresent()) {
             return Optional.of(Exemption.FORCED_FAILOVER.reason());
         }
@@ -269,19 +269,19 @@ public final class LossWithinRpo implements Checker {
             return Optional.of(Exemption.WAL_LOST_WITHOUT_TRACE.reason());
         }
         var powerless = decided.isPresent()
-                && scene.troubles().all().stream()
-                        .anyMatch(trouble -> trouble.fault() instanceof Fault.PowerLost
-                                && trouble.hits(gone.to())
+                && observed.faults().all().stream()
+                        .anyMatch(injected -> injected.fault() instanceof Fault.PowerLost
+                                && injected.hits(gone.to())
                                 && !gone.to().equals(gone.from())
-                                && trouble.beganNanos() <= gone.atNanos()
-                                && trouble.beganNanos() >= decided.get().atNanos() - REPORT_NANOS);
+                                && injected.beganNanos() <= gone.atNanos()
+                                && injected.beganNanos() >= decided.get().atNanos() - REPORT_NANOS);
         return powerless ? Optional.of(Exemption.CANDIDATE_LOST_POWER.reason()) : Optional.empty();
     }
 
     private String cause(long atNanos) {
         var cause = "none";
-        for (var trouble : scene.troubles().all()) {
-            cause = trouble.beganNanos() <= atNanos ? trouble.fault().word() : cause;
+        for (var injected : observed.faults().all()) {
+            cause = injected.beganNanos() <= atNanos ? injected.fault().word() : cause;
         }
         return cause;
     }

@@ -15,14 +15,14 @@ import io.matriarch.protocol.internal.site.SiteRecord;
 import io.matriarch.protocol.internal.site.SiteRequest;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.FaultKind;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import io.matriarch.simulator.sla.Loss;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,60 +40,60 @@ import java.util.function.Predicate;
 public final class NoLossWithoutConsent implements Checker {
     private record Commit(long atNanos, Lsn end, Predicate<InstanceId> readers) {}
 
-    private final Scene scene;
+    private final ObservedState observed;
     private final Disks disks;
     private final Rpo rpo;
-    private final Verdicts verdicts;
+    private final Findings findings;
     private final List<Commit> commits = new ArrayList<>();
     private final Set<Commit> givenUp = new HashSet<>();
     private final List<Loss> losses = new ArrayList<>();
     private final Set<InstanceId> unchecked = new TreeSet<>();
-    private long upgradedNanos = Scene.NEVER;
-    private long givenUpFromNanos = Scene.NEVER;
+    private long upgradedNanos = ObservedState.NEVER;
+    private long givenUpFromNanos = ObservedState.NEVER;
     private boolean failedOver;
 
     /** Until the restored server is writable, its predecessor can still acknowledge its first write. */
     private Optional<InstanceId> restoring = Optional.empty();
 
-    public NoLossWithoutConsent(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
-        this.scene = scene;
+    public NoLossWithoutConsent(ObservedState observed, Disks disks, Rpo rpo, Findings findings) {
+        this.observed = observed;
         this.disks = disks;
         this.rpo = rpo;
-        this.verdicts = verdicts;
+        this.findings = findings;
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
-        switch (happening) {
-            case Happening.WriteAcknowledged write -> {
+    public void on(long atNanos, TraceEvent traceEvent) {
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged write -> {
                 if (unchecked.remove(write.by())) {
                     judge(atNanos, write.by());
                 }
                 commits.add(new Commit(atNanos, write.end(), disks.readers(write.by(), write.timeline(), write.end())));
             }
-            case Happening.BecameWritable became -> {
+            case TraceEvent.BecameWritable became -> {
                 unchecked.add(became.instance());
                 if (restoring.equals(Optional.of(became.instance()))) {
                     givenUpFromNanos = 0;
                     restoring = Optional.empty();
                 }
-                failedOver |= !scene.isUnderAgent(became.instance());
+                failedOver |= !observed.isUnderAgent(became.instance());
             }
-            case Happening.EventPersisted persisted -> onEvent(atNanos, persisted.event());
-            case Happening.DataReplaced _ when isDeletingAllData() -> givenUp.addAll(commits);
+            case TraceEvent.EventPersisted persisted -> onEvent(atNanos, persisted.event());
+            case TraceEvent.DataReplaced _ when isDeletingAllData() -> givenUp.addAll(commits);
             // The answer to a command can be lost.
-            case Happening.CommandGiven(var command) when discardsOwnWal(command) -> givenUp.addAll(commits);
+            case TraceEvent.CommandGiven(var command) when discardsOwnWal(command) -> givenUp.addAll(commits);
             default -> {}
         }
     }
 
     private boolean isDeletingAllData() {
-        return scene.journal()
+        return observed.journal()
                 .flatMap(ClusterState::removal)
                 .filter(removal -> removal.deleteData())
                 .isPresent();
@@ -102,9 +102,9 @@ public final class NoLossWithoutConsent implements Checker {
     /** Whether the command lets a cluster that was writable take the history of its upstream. */
     private boolean discardsOwnWal(ClusterCommand command) {
         return switch (command) {
-            case ClusterCommand.Reinit(var id) -> scene.outside().isPresent() && leads(id);
+            case ClusterCommand.Reinit(var id) -> observed.externalUpstream().isPresent() && leads(id);
             case ClusterCommand.Site(SiteRequest.Rejoin _, var _) ->
-                scene.journal()
+                observed.journal()
                         .filter(state -> SiteRecord.of(state.settings()).role().keepsWal())
                         .isPresent();
             default -> false;
@@ -122,13 +122,13 @@ public final class NoLossWithoutConsent implements Checker {
     }
 
     private boolean leads(InstanceId id) {
-        return scene.journal().filter(state -> state.isLedBy(id)).isPresent();
+        return observed.journal().filter(state -> state.isLedBy(id)).isPresent();
     }
 
     private void onEvent(long atNanos, ClusterEvent event) {
         if (event instanceof FailoverStarted || event instanceof SwitchoverStarted) {
             // The restore was aborted. Its target may have acquired the leader key before that.
-            restoring = restoring.filter(target -> scene.holder().equals(Optional.of(target)));
+            restoring = restoring.filter(target -> observed.holder().equals(Optional.of(target)));
         }
         switch (event) {
             case FailoverStarted started when started.restored().isPresent() -> restoring = Optional.of(started.to());
@@ -153,13 +153,13 @@ public final class NoLossWithoutConsent implements Checker {
             // The rollback was cancelled.
             case MajorUpgradeAdvanced next
             when next.phase() == UpgradePhase.STARTING && givenUpFromNanos == upgradedNanos ->
-                givenUpFromNanos = Scene.NEVER;
+                givenUpFromNanos = ObservedState.NEVER;
             default -> {}
         }
     }
 
     private boolean isIn(UpgradePhase phase) {
-        return scene.journal()
+        return observed.journal()
                 .flatMap(ClusterState::majorUpgrade)
                 .filter(upgrade -> upgrade.phase() == phase)
                 .isPresent();
@@ -173,7 +173,7 @@ public final class NoLossWithoutConsent implements Checker {
                 .filter(commit -> commit.atNanos() < givenUpFromNanos && !givenUp.contains(commit))
                 .toList();
         if (bytes(unasked) > (failedOver ? rpo.bytes() : 0)) {
-            verdicts.violated(
+            findings.violated(
                     Invariant.LOSS_WITHIN_RPO,
                     atNanos,
                     "%s acknowledges writes without %d earlier ones that no operator gave up"
@@ -189,7 +189,7 @@ public final class NoLossWithoutConsent implements Checker {
                             .filter(_ -> unasked.size() < lost.size())));
             commits.removeIf(commit -> !commit.readers().test(primary));
         }
-        givenUpFromNanos = Scene.NEVER;
+        givenUpFromNanos = ObservedState.NEVER;
         givenUp.clear();
         failedOver = false;
     }

@@ -11,14 +11,14 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
 import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,29 +37,29 @@ public final class ReadableCommitsSurvive implements Checker {
     /** From the return of a host until its standby answers, and the primary's crash recovery after it has asked. */
     private static final Duration BOOT = Duration.ofSeconds(15);
 
-    private final Scene scene;
+    private final ObservedState observed;
     private final Disks disks;
     private final Rpo rpo;
-    private final Verdicts verdicts;
+    private final Findings findings;
     private final List<Commit> acknowledged = new ArrayList<>();
 
     /** Those that the primary lacks. */
     private final List<Commit> stranded = new ArrayList<>();
 
-    private final List<Happening.WalLost> untraced = new ArrayList<>();
+    private final List<TraceEvent.WalLost> untraced = new ArrayList<>();
     private final Map<InstanceId, Lsn> reported = new TreeMap<>();
     private final Map<InstanceId, Lsn> reliedOn = new TreeMap<>();
     private final Set<InstanceId> forced = new TreeSet<>();
     private boolean enabled;
     private boolean excused;
 
-    private record Commit(Happening.WriteAcknowledged write, Predicate<InstanceId> readers) {}
+    private record Commit(TraceEvent.WriteAcknowledged write, Predicate<InstanceId> readers) {}
 
-    public ReadableCommitsSurvive(Scene scene, Disks disks, Rpo rpo, Verdicts verdicts) {
-        this.scene = scene;
+    public ReadableCommitsSurvive(ObservedState observed, Disks disks, Rpo rpo, Findings findings) {
+        this.observed = observed;
         this.disks = disks;
         this.rpo = rpo;
-        this.verdicts = verdicts;
+        this.findings = findings;
     }
 
     public void enable() {
@@ -67,35 +67,35 @@ public final class ReadableCommitsSurvive implements Checker {
     }
 
     @Override
-    public boolean hearsWrites() {
+    public boolean needsWrites() {
         return true;
     }
 
     @Override
-    public boolean hearsReports() {
+    public boolean needsReports() {
         return true;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
+    public void on(long atNanos, TraceEvent traceEvent) {
         if (!enabled) {
             return;
         }
-        switch (happening) {
-            case Happening.WriteAcknowledged write when rpo.isAlwaysQuorum() -> onWrite(atNanos, write);
-            case Happening.Heard(var _, var report) ->
+        switch (traceEvent) {
+            case TraceEvent.WriteAcknowledged write when rpo.isAlwaysQuorum() -> onWrite(atNanos, write);
+            case TraceEvent.Heard(var _, var report) ->
                 report.postgres().position().ifPresent(end -> reported.merge(report.instance(), end, Lsn::max));
-            case Happening.WalLost lost when lost.traceless() -> untraced.add(lost);
-            case Happening.EventPersisted persisted -> onEvent(persisted.event());
-            case Happening.BecameWritable became -> onWritable(atNanos, became);
-            case Happening.WorkBegun(var instance, ServerWork.Rewind _, var _) -> onRebuild(atNanos, instance);
-            case Happening.WorkBegun(var instance, ServerWork.Clone _, var _) -> onRebuild(atNanos, instance);
+            case TraceEvent.WalLost lost when lost.traceless() -> untraced.add(lost);
+            case TraceEvent.EventPersisted persisted -> onEvent(persisted.event());
+            case TraceEvent.BecameWritable became -> onWritable(atNanos, became);
+            case TraceEvent.WorkBegun(var instance, ServerWork.Rewind _, var _) -> onRebuild(atNanos, instance);
+            case TraceEvent.WorkBegun(var instance, ServerWork.Clone _, var _) -> onRebuild(atNanos, instance);
             default -> {}
         }
     }
 
     private void onEvent(ClusterEvent event) {
-        var state = scene.journal().orElse(null);
+        var state = observed.journal().orElse(null);
         if (event instanceof FailoverStarted started && state != null) {
             reliedOn.remove(started.to());
             started.candidates().stream()
@@ -106,14 +106,14 @@ public final class ReadableCommitsSurvive implements Checker {
             if (started.evidence().stream()
                     .anyMatch(fact -> fact instanceof Evidence.OrderedByOperator order && order.forced())) {
                 forced.add(started.to());
-                verdicts.excused(Invariant.CONVERGES_AFTER_HEALING, Exemption.OPERATOR_CHOSE_A_COPY.reason());
+                findings.exempted(Invariant.CONVERGES_AFTER_HEALING, Exemption.OPERATOR_CHOSE_A_COPY.reason());
             }
         } else if (event instanceof SwitchoverLeaderStopped stopped && state != null) {
             state.change().ifPresent(change -> reliedOn.put(change.subject(), stopped.endOfWal()));
         }
     }
 
-    private void onWritable(long atNanos, Happening.BecameWritable became) {
+    private void onWritable(long atNanos, TraceEvent.BecameWritable became) {
         var primary = became.instance();
         var required = reliedOn.remove(primary);
         if (required != null && !became.forkedAt().isAtLeast(required)) {
@@ -139,7 +139,7 @@ public final class ReadableCommitsSurvive implements Checker {
                         ? lost.instance().equals(primary) && readers(first).allMatch(id -> isOutOfReach(id, atNanos))
                         : isUnreported(lost));
         if (excused) {
-            verdicts.excused(Invariant.READABLE_COMMITS_SURVIVE, Exemption.WAL_LOST_WITHOUT_TRACE.reason());
+            findings.exempted(Invariant.READABLE_COMMITS_SURVIVE, Exemption.WAL_LOST_WITHOUT_TRACE.reason());
         }
         // After a restart the standbys can still tell that they have more.
         if (forced.remove(primary) || (excused && !isRestart)) {
@@ -149,20 +149,20 @@ public final class ReadableCommitsSurvive implements Checker {
     }
 
     /** A decider that has just taken over knows no earlier report. */
-    private boolean isUnreported(Happening.WalLost lost) {
+    private boolean isUnreported(TraceEvent.WalLost lost) {
         return lost.from().isAtLeast(reported.getOrDefault(lost.instance(), Lsn.ZERO))
-                || scene.troubles().all().stream().anyMatch(trouble -> trouble.fault() instanceof Fault.Unattended);
+                || observed.faults().all().stream().anyMatch(injected -> injected.fault() instanceof Fault.Unattended);
     }
 
     private boolean isOutOfReach(InstanceId member, long atNanos) {
-        return scene.troubles().all().stream()
-                .anyMatch(trouble -> trouble.hits(member)
-                        && trouble.isFelt(atNanos, BOOT.toNanos())
-                        && (trouble.fault() instanceof Fault.HostCrashed
-                                || trouble.fault() instanceof Fault.PowerLost));
+        return observed.faults().all().stream()
+                .anyMatch(injected -> injected.hits(member)
+                        && injected.wasActive(atNanos, BOOT.toNanos())
+                        && (injected.fault() instanceof Fault.HostCrashed
+                                || injected.fault() instanceof Fault.PowerLost));
     }
 
-    private void onWrite(long atNanos, Happening.WriteAcknowledged write) {
+    private void onWrite(long atNanos, TraceEvent.WriteAcknowledged write) {
         if (!excused && !stranded.isEmpty()) {
             var lost = stranded.getFirst();
             readers(lost)
@@ -177,7 +177,7 @@ public final class ReadableCommitsSurvive implements Checker {
     }
 
     private void onRebuild(long atNanos, InstanceId member) {
-        var isOrdered = scene.journal()
+        var isOrdered = observed.journal()
                 .flatMap(state -> state.instance(member))
                 .flatMap(InstanceState::task)
                 .filter(task -> task.kind() == TaskKind.REINIT)
@@ -192,12 +192,12 @@ public final class ReadableCommitsSurvive implements Checker {
     }
 
     private Stream<InstanceId> readers(Commit commit) {
-        return scene.journal().stream()
+        return observed.journal().stream()
                 .flatMap(state -> state.instances().keySet().stream())
                 .filter(commit.readers());
     }
 
     private void violated(long atNanos, String what) {
-        verdicts.violated(Invariant.READABLE_COMMITS_SURVIVE, atNanos, what);
+        findings.violated(Invariant.READABLE_COMMITS_SURVIVE, atNanos, what);
     }
 }

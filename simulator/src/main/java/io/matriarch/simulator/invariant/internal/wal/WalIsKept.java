@@ -2,14 +2,14 @@ package io.matriarch.simulator.invariant.internal.wal;
 
 import io.matriarch.protocol.cluster.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.history.Happening.BecameWritable;
-import io.matriarch.simulator.history.Happening.CeasedToBeWritable;
-import io.matriarch.simulator.history.Happening.WalKept;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.history.TraceEvent.BecameWritable;
+import io.matriarch.simulator.history.TraceEvent.CeasedToBeWritable;
+import io.matriarch.simulator.history.TraceEvent.WalKept;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.internal.scene.Checker;
-import io.matriarch.simulator.invariant.internal.scene.Scene;
-import io.matriarch.simulator.invariant.internal.scene.Verdicts;
+import io.matriarch.simulator.invariant.internal.scene.ObservedState;
+import io.matriarch.simulator.invariant.internal.scene.Findings;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,37 +22,37 @@ public final class WalIsKept implements Checker {
 
     private static final long SOON_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final Scene scene;
-    private final Verdicts verdicts;
+    private final ObservedState observed;
+    private final Findings findings;
     private @Nullable InstanceId primary;
     private long judgedNanos;
 
     /** It had its slots when it was frozen, and a thaw changes none. */
     private @Nullable InstanceId frozen;
 
-    public WalIsKept(Scene scene, Verdicts verdicts) {
-        this.scene = scene;
-        this.verdicts = verdicts;
+    public WalIsKept(ObservedState observed, Findings findings) {
+        this.observed = observed;
+        this.findings = findings;
     }
 
     @Override
-    public void on(long atNanos, Happening happening) {
+    public void on(long atNanos, TraceEvent traceEvent) {
         if (primary != null && atNanos >= judgedNanos) {
             judge(atNanos, primary);
         }
-        if (happening instanceof BecameWritable became) {
+        if (traceEvent instanceof BecameWritable became) {
             primary = became.instance().equals(frozen) ? null : became.instance();
             frozen = null;
             judgedNanos = atNanos + SOON_NANOS;
-        } else if (happening instanceof Happening.ServerEnded(var instance, var _) && instance.equals(frozen)) {
+        } else if (traceEvent instanceof TraceEvent.ServerEnded(var instance, var _) && instance.equals(frozen)) {
             frozen = null;
-        } else if (happening instanceof CeasedToBeWritable(var instance, var why)
+        } else if (traceEvent instanceof CeasedToBeWritable(var instance, var why)
                 && primary == null
                 && why.equals(CeasedToBeWritable.FROZEN)) {
             frozen = instance;
-        } else if (happening instanceof CeasedToBeWritable(var instance, var _) && instance.equals(primary)) {
+        } else if (traceEvent instanceof CeasedToBeWritable(var instance, var _) && instance.equals(primary)) {
             primary = null;
-        } else if (happening instanceof WalKept(var instance, var slots)
+        } else if (traceEvent instanceof WalKept(var instance, var slots)
                 && instance.equals(primary)
                 && isForAllOthers(slots, instance)) {
             primary = null;
@@ -61,7 +61,7 @@ public final class WalIsKept implements Checker {
 
     /** A cascading standby has its slot on its own upstream. */
     private boolean isForAllOthers(List<String> slots, InstanceId leader) {
-        return scene.journal().stream()
+        return observed.journal().stream()
                 .flatMap(state -> state.instances().values().stream())
                 .allMatch(instance -> instance.id().equals(leader)
                         || slots.contains(instance.id().slotName())
@@ -70,14 +70,14 @@ public final class WalIsKept implements Checker {
 
     /** The time limit starts again after a fault on its host, or while its agent is missing. */
     private void judge(long atNanos, InstanceId leader) {
-        if (scene.agentSinceNanos(leader)
+        if (observed.agentSinceNanos(leader)
                         .filter(since -> atNanos - since >= SOON_NANOS)
                         .isEmpty()
-                || scene.journal().flatMap(ClusterState::handsOff).orElse(false)
-                || scene.troubles().felt(atNanos, SOON_NANOS).stream().anyMatch(trouble -> trouble.hits(leader))) {
+                || observed.journal().flatMap(ClusterState::handsOff).orElse(false)
+                || observed.faults().active(atNanos, SOON_NANOS).stream().anyMatch(injected -> injected.hits(leader))) {
             judgedNanos = atNanos + SOON_NANOS;
         } else {
-            verdicts.violated(
+            findings.violated(
                     Invariant.CONVERGES_AFTER_HEALING,
                     atNanos,
                     "%s has accepted writes for %d s without retaining WAL for every other member"

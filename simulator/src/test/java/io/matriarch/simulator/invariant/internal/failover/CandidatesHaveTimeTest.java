@@ -1,16 +1,16 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.event.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,8 +21,8 @@ class CandidatesHaveTimeTest {
     private static final OperationId AGENTS_OPERATION = new OperationId("op-agent");
 
     /** {@code B} is chosen at 30 s; {@code A} is gone for good. */
-    private static Story chosen() {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder chosen() {
+        return HistoryBuilder.ofAWholeCluster()
                 .has(A, 100)
                 .has(B, 100)
                 .at(30)
@@ -32,11 +32,11 @@ class CandidatesHaveTimeTest {
                 .decides(2, A, B);
     }
 
-    private static Story another(Story story) {
-        return story.happens(new Happening.JournalRead(Story.ORCHESTRATOR));
+    private static HistoryBuilder another(HistoryBuilder story) {
+        return story.happens(new TraceEvent.JournalRead(HistoryBuilder.ORCHESTRATOR));
     }
 
-    private static Story givesUp(Story story) {
+    private static HistoryBuilder givesUp(HistoryBuilder story) {
         return story.persists(
                 new FailoverAbandoned(story.operation(), new Epoch(2), B, "did not lead in time", story.now()));
     }
@@ -84,7 +84,7 @@ class CandidatesHaveTimeTest {
                 .violates(RULE, "although it is already the leader");
     }
 
-    private static Story alsoChosenByAnAgent() {
+    private static HistoryBuilder alsoChosenByAnAgent() {
         var story = chosen();
         var now = story.now();
         var started = new FailoverStarted(
@@ -103,10 +103,10 @@ class CandidatesHaveTimeTest {
                 Optional.empty(),
                 Optional.empty(),
                 now);
-        return story.happens(new Happening.EventPersisted(Happening.AGENTS, 0, "an agent", started));
+        return story.happens(new TraceEvent.EventPersisted(TraceEvent.AGENTS, 0, "an agent", started));
     }
 
-    private static Story leads(Story story) {
+    private static HistoryBuilder leads(HistoryBuilder story) {
         return story.pledges(B, 2).takesKey(B, 2).becomesWritable(B, 2, 1, 100).at(40);
     }
 }

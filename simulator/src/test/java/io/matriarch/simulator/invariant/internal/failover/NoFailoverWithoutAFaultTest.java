@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.protocol.cluster.StandbyRecord;
 import io.matriarch.protocol.cluster.StandbySet;
@@ -14,9 +14,9 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,12 +27,12 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void noticesAFailoverOutOfTheBlue() {
-        Story.ofAWholeCluster().decides(2, A, B).violates(RULE, "pg-test-2 replaces pg-test-1");
+        HistoryBuilder.ofAWholeCluster().decides(2, A, B).violates(RULE, "pg-test-2 replaces pg-test-1");
     }
 
     @Test
     void noticesAFailoverBecauseOfAnotherNode() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.HostCrashed(Target.STANDBY), B)
                 .decides(2, A, B)
                 .violates(RULE);
@@ -40,7 +40,7 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void noticesAFailoverLongAfterTheFault() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.AgentKilled(Target.LEADER), A)
                 .at(20)
                 .ends()
@@ -51,7 +51,7 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void letsAFaultOfTheLeaderLeadToOne() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .decides(2, A, B)
                 .keeps(RULE);
@@ -59,13 +59,13 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void noticesThatALeaderIsReplacedForAMomentOfSilence() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .at(12)
                 .begins(new Fault.PostmasterHung(Target.LEADER), A)
                 .at(13)
                 .decides(2, A, B)
                 .violates(RULE);
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .at(12)
                 .begins(new Fault.PostmasterHung(Target.LEADER), A)
                 .at(22)
@@ -75,8 +75,8 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void letsAnOperatorHaveOne() {
-        Story.ofAWholeCluster()
-                .happens(new Happening.CommandGiven(new ClusterCommand.Failover(Optional.empty(), false)))
+        HistoryBuilder.ofAWholeCluster()
+                .happens(new TraceEvent.CommandGiven(new ClusterCommand.Failover(Optional.empty(), false)))
                 .decides(2, A, B)
                 .keeps(RULE);
     }
@@ -87,13 +87,13 @@ class NoFailoverWithoutAFaultTest {
         restarted().at(23).decides(2, A, B).keeps(RULE);
     }
 
-    private static Story restarted() {
-        return Story.ofAWholeCluster().at(12).happens(new Happening.CommandGiven(new ClusterCommand.Restart(A)));
+    private static HistoryBuilder restarted() {
+        return HistoryBuilder.ofAWholeCluster().at(12).happens(new TraceEvent.CommandGiven(new ClusterCommand.Restart(A)));
     }
 
     @Test
     void letsASwitchoverThatWasGivenUpLeadToOne() {
-        var story = Story.ofAWholeCluster();
+        var story = HistoryBuilder.ofAWholeCluster();
         story.persists(new SwitchoverAbandoned(story.operation(), new Epoch(2), "it did not lead", story.now()))
                 .decides(3, A, B)
                 .keeps(RULE);
@@ -106,8 +106,8 @@ class NoFailoverWithoutAFaultTest {
         deserted(new Fault.OrchestratorCrashed()).decides(2, A, B).violates(RULE, "pg-test-2 replaces pg-test-1");
     }
 
-    private static Story deserted(Fault fault) {
-        var story = Story.inQuorumMode().begins(fault, B).begins(fault, C).at(12);
+    private static HistoryBuilder deserted(Fault fault) {
+        var story = HistoryBuilder.inQuorumMode().begins(fault, B).begins(fault, C).at(12);
         return story.persists(new RevocationStarted(
                         story.operation(),
                         new Epoch(2),
@@ -124,12 +124,12 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void letsALeaderBeConfirmed() {
-        Story.ofAWholeCluster().decides(2, A, A).keeps(RULE);
+        HistoryBuilder.ofAWholeCluster().decides(2, A, A).keeps(RULE);
     }
 
     @Test
     void noticesASuspicionOutOfTheBlue() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.OrchestratorCrashed())
                 .suspects(A)
                 .violates(RULE, "pg-test-1 is suspected");
@@ -137,7 +137,7 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void letsASuspicionWaitUntilItCanBeWritten() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.JournalDown())
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .at(10)
@@ -151,7 +151,7 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void noticesASuspicionThatCouldLongHaveBeenWritten() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.JournalDown())
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .at(10)
@@ -165,7 +165,7 @@ class NoFailoverWithoutAFaultTest {
 
     @Test
     void letsAFaultAnywhereArouseSuspicion() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.HostCrashed(Target.STANDBY), B)
                 .suspects(A)
                 .keeps(RULE);

@@ -1,16 +1,16 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ class NoFlappingTest {
 
     @Test
     void noticesMoreChangesThanThereWereFaults() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .completes(2, B, 2)
                 .keeps(RULE)
                 .at(50)
@@ -32,7 +32,7 @@ class NoFlappingTest {
 
     @Test
     void noticesALeaderThatComesBackAtOnce() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.AgentKilled(Target.STANDBY), B)
                 .ends()
                 .at(50)
@@ -53,7 +53,7 @@ class NoFlappingTest {
                 List.of(),
                 Optional.of("max_connections"),
                 VirtualTime.START);
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.ParametersChanged())
                 .ends()
                 .at(50)
@@ -67,18 +67,18 @@ class NoFlappingTest {
 
     @Test
     void noticesAServerThatEndsAgainAndAgain() {
-        var story = Story.ofAWholeCluster().heals().at(30);
+        var story = HistoryBuilder.ofAWholeCluster().heals().at(30);
         for (var i = 0; i < 4; i++) {
-            story.happens(new Happening.ServerEnded(B, "it fell"));
+            story.happens(new TraceEvent.ServerEnded(B, "it fell"));
         }
         story.violates(RULE, "4 times");
     }
 
     @Test
     void letsServersEndWhileThereAreFaults() {
-        var story = Story.ofAWholeCluster().at(30);
+        var story = HistoryBuilder.ofAWholeCluster().at(30);
         for (var i = 0; i < 9; i++) {
-            story.happens(new Happening.ServerEnded(B, "it fell"));
+            story.happens(new TraceEvent.ServerEnded(B, "it fell"));
         }
         story.keeps(RULE);
     }

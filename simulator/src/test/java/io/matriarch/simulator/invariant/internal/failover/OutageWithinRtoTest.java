@@ -1,14 +1,14 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +17,8 @@ class OutageWithinRtoTest {
     private static final Invariant RULE = Invariant.OUTAGE_WITHIN_RTO;
     private static final String RETURNED = Exemption.ORCHESTRATOR_RETURNED.reason();
 
-    private static Story failingOver(double at) {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder failingOver(double at) {
+        return HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .at(at)
@@ -45,7 +45,7 @@ class OutageWithinRtoTest {
 
     @Test
     void noticesAnOutageThatDoesNotEnd() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .at(60)
@@ -57,7 +57,7 @@ class OutageWithinRtoTest {
     @Test
     void noticesAnOutageThatIsLongForItsFault() {
         failingOver(26).endsWellUnder(B).violates(RULE, "16500 ms", "the limit for this fault alone is 13000 ms");
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.AgentKilled(Target.LEADER), A)
                 .at(12)
@@ -69,7 +69,7 @@ class OutageWithinRtoTest {
     /** Changing what is promised disturbs nobody, whatever harmless goes on besides. */
     @Test
     void noticesAChangeOfDurabilityThatCostsWrites() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.EtcdFrozen())
                 .begins(new Fault.DurabilityChanged())
@@ -84,7 +84,7 @@ class OutageWithinRtoTest {
         var checkers = withReturningOrchestrator(15, 25).keeps(RULE).checkers();
 
         assertThat(checkers.outages().getFirst().excluded()).isEmpty();
-        assertThat(checkers.excused()).doesNotContainKey("7 " + RETURNED);
+        assertThat(checkers.exempted()).doesNotContainKey("7 " + RETURNED);
     }
 
     @Test
@@ -92,7 +92,7 @@ class OutageWithinRtoTest {
         var checkers = withReturningOrchestrator(25, 50).keeps(RULE).checkers();
 
         assertThat(checkers.outages().getFirst().excluded()).contains(RETURNED);
-        assertThat(checkers.excused()).containsEntry("7 " + RETURNED, 1);
+        assertThat(checkers.exempted()).containsEntry("7 " + RETURNED, 1);
     }
 
     @Test
@@ -102,8 +102,8 @@ class OutageWithinRtoTest {
     }
 
     /** The outage begins at 10 s. */
-    private static Story withReturningOrchestrator(double returnsAt, double writesAt) {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder withReturningOrchestrator(double returnsAt, double writesAt) {
+        return HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .begins(new Fault.OrchestratorsDown())
@@ -117,7 +117,7 @@ class OutageWithinRtoTest {
 
     @Test
     void leavesOutWhatTwoFaultsDid() {
-        var story = Story.ofAWholeCluster()
+        var story = HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .begins(new Fault.AgentKilled(Target.STANDBY), B)
@@ -137,8 +137,8 @@ class OutageWithinRtoTest {
         withoutAnAgentUntil(28).violates(RULE, "this fault alone is 17000 ms");
     }
 
-    private static Story withoutAnAgentUntil(int second) {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder withoutAnAgentUntil(int second) {
+        return HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.AgentBroken(Target.LEADER), A)
                 .at(second)

@@ -1,15 +1,15 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -19,12 +19,12 @@ class PromotionsShareNoTimelineTest {
     private static final Invariant RULE = Invariant.DATA_IS_NEVER_DELETED_UNREPLACED;
     private static final ServerWork PROMOTE = new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty());
 
-    private static Happening writable(InstanceId instance, int timeline) {
-        return new Happening.BecameWritable(instance, new Timeline(timeline), new Timeline(1), new Lsn(1000));
+    private static TraceEvent writable(InstanceId instance, int timeline) {
+        return new TraceEvent.BecameWritable(instance, new Timeline(timeline), new Timeline(1), new Lsn(1000));
     }
 
-    private static Story afterOnePromotion() {
-        return Story.ofAWholeCluster().works(B, 2, PROMOTE).happens(writable(B, 2));
+    private static HistoryBuilder afterOnePromotion() {
+        return HistoryBuilder.ofAWholeCluster().works(B, 2, PROMOTE).happens(writable(B, 2));
     }
 
     @Test

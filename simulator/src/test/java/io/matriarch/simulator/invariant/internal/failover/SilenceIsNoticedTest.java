@@ -1,7 +1,7 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.event.LeaderSuspected;
 import io.matriarch.protocol.evidence.Evidence;
@@ -9,7 +9,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,14 +45,14 @@ class SilenceIsNoticedTest {
         suspectedAfter(Duration.ofSeconds(2)).keeps(Invariant.NO_FAILOVER_WITHOUT_A_FAULT);
     }
 
-    private static Story suspectedAfter(Duration silence) {
+    private static HistoryBuilder suspectedAfter(Duration silence) {
         var story = silent();
         var unheard = new Evidence.AgentUnreachable(A, silence, story.now());
         return story.persists(new LeaderSuspected(new Epoch(1), A, story.now(), List.of(unheard), story.now()));
     }
 
-    private static Story silent() {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder silent() {
+        return HistoryBuilder.ofAWholeCluster()
                 .at(20)
                 .hearsPrimaryServing(A, 1, B)
                 .begins(new Fault.AgentBroken(Target.LEADER), A);

@@ -1,14 +1,14 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import io.matriarch.simulator.sla.Disruptions;
 import org.junit.jupiter.api.Test;
 
@@ -16,8 +16,8 @@ class SlowIsNotDeadTest {
 
     private static final Invariant RULE = Invariant.NO_FAILOVER_WITHOUT_A_FAULT;
 
-    private static Story stalled() {
-        var story = Story.ofAWholeCluster();
+    private static HistoryBuilder stalled() {
+        var story = HistoryBuilder.ofAWholeCluster();
         story.checkers().allowNoFailover();
         return story.becomesWritable(A, 1, 1, 0)
                 .begins(new Fault.FsyncStalled(Target.LEADER), A)
@@ -40,16 +40,16 @@ class SlowIsNotDeadTest {
     @Test
     void everyKilledProcessIsCounted() {
         var story = stalled()
-                .happens(new Happening.AgentEnded(B, "replaced"))
-                .happens(new Happening.ServerEnded(B, "killed"))
-                .happens(new Happening.DeadmanKilled(B));
+                .happens(new TraceEvent.AgentEnded(B, "replaced"))
+                .happens(new TraceEvent.ServerEnded(B, "killed"))
+                .happens(new TraceEvent.DeadmanKilled(B));
         story.violates(RULE, "needless failover", "the agent of " + B);
         assertThat(story.checkers().disruptions()).contains(new Disruptions(0, 3, 0));
     }
 
     @Test
     void aTrialWithAFailureIsNotCounted() {
-        var story = Story.ofAWholeCluster()
+        var story = HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .failsOver(A, B, 2, 100)
                 .keeps(RULE);

@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant.internal.failover;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -16,9 +16,9 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +28,8 @@ class TheBestIsPromotedTest {
 
     private static final Invariant RULE = Invariant.THE_BEST_IS_PROMOTED;
 
-    private static Story withStandbysAt(long b, long c) {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder withStandbysAt(long b, long c) {
+        return HistoryBuilder.ofAWholeCluster()
                 .at(19)
                 .hearsPrimary(A, 1, Math.max(b, c))
                 .hearsStandby(B, b)
@@ -63,14 +63,14 @@ class TheBestIsPromotedTest {
         calm().hearsPledge(C, 1, 200).at(20).decides(2, A, B).violates(RULE, "pg-test-3 had 0/C8");
     }
 
-    private static Story calm() {
-        return Story.ofAWholeCluster().suspects(A).at(19).hearsStandby(B, 100);
+    private static HistoryBuilder calm() {
+        return HistoryBuilder.ofAWholeCluster().suspects(A).at(19).hearsStandby(B, 100);
     }
 
     @Test
     void noticesALeaderThatIsTaggedNeverToLead() {
         withStandbysAt(200, 100).tags(B, true, false, 1).decides(2, A, B).violates(RULE, "pg-test-2 was chosen");
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .tags(B, true, false, 1)
                 .losesKey(A)
                 .takesKey(B, 2)
@@ -87,7 +87,7 @@ class TheBestIsPromotedTest {
 
     @Test
     void noticesAChoiceThatHasBeenOutOfReachForLong() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.HostCrashed(Target.STANDBY), B)
                 .at(19)
                 .hearsPrimary(A, 1, 200)
@@ -115,8 +115,8 @@ class TheBestIsPromotedTest {
         withDamagedStandby(2_000_000).at(20).switchesOver(2, A, B).violates(RULE, "it had reported damaged WAL");
     }
 
-    private static Story withDamagedStandby(long readable) {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder withDamagedStandby(long readable) {
+        return HistoryBuilder.ofAWholeCluster()
                 .at(19)
                 .hearsPrimary(A, 1, 2_000_000)
                 .hearsDamaged(B, readable)
@@ -125,7 +125,7 @@ class TheBestIsPromotedTest {
 
     @Test
     void asksForWhoCouldLeadWhenTheLeaderIsWell() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .at(19)
                 .hearsPrimary(A, 1, 200)
                 .hearsOutOfReachOfEtcd(B, 200)
@@ -133,7 +133,7 @@ class TheBestIsPromotedTest {
                 .at(20)
                 .switchesOver(2, A, C)
                 .keeps(RULE);
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .at(19)
                 .hearsPrimary(A, 1, 200)
                 .hearsOutOfReachOfEtcd(B, 200)
@@ -170,7 +170,7 @@ class TheBestIsPromotedTest {
 
     @Test
     void asksWhereTheTimelinesOfWhoWasLeftBehindPart() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .failsOver(A, B, 2, 100)
                 .at(20)
                 .hearsStandbyOn(2, A, 400)
@@ -180,7 +180,7 @@ class TheBestIsPromotedTest {
                 .at(22)
                 .decides(3, B, lacking(0, A, Verdict.CHOSEN), lacking(100, C, Verdict.ELIGIBLE))
                 .violates(RULE, "pg-test-3 is recorded as lagging by 100 bytes, but was known to lag by 300");
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .failsOver(A, B, 2, 100)
                 .failsOver(B, A, 3, 200)
                 .at(20)
@@ -194,7 +194,7 @@ class TheBestIsPromotedTest {
                         RULE, "pg-test-3 is recorded as lagging by 200 bytes, but it was on a timeline long before 3");
     }
 
-    private static Story restartsWhereItIs(Story story, long endOfWal) {
+    private static HistoryBuilder restartsWhereItIs(HistoryBuilder story, long endOfWal) {
         var stopped = new Evidence.PostgresStopped(A, Optional.of(new Lsn(endOfWal)), story.now());
         return story.persists(new LeaderRestartOrdered(
                 story.operation(), new Epoch(1), A, List.of(stopped), List.of(), "nobody has all", story.now()));
@@ -215,13 +215,13 @@ class TheBestIsPromotedTest {
     void letsAnOperatorForceIt() {
         withStandbysAt(100, 100)
                 .hearsPrimary(A, 1, 5_000_000)
-                .happens(new Happening.CommandGiven(new ClusterCommand.Failover(Optional.of(C), true)))
+                .happens(new TraceEvent.CommandGiven(new ClusterCommand.Failover(Optional.of(C), true)))
                 .at(20.1)
                 .decides(
                         2,
                         A,
                         C,
-                        new Evidence.OrderedByOperator(true, Story.begin().now()))
+                        new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
                 .keeps(RULE);
     }
 
@@ -231,8 +231,8 @@ class TheBestIsPromotedTest {
         leftBehindIsChosen(false).violates(RULE, "it was on timeline 1 and the primary on 3");
     }
 
-    private static Story leftBehindIsChosen(boolean forced) {
-        var story = Story.ofAWholeCluster()
+    private static HistoryBuilder leftBehindIsChosen(boolean forced) {
+        var story = HistoryBuilder.ofAWholeCluster()
                 .failsOver(A, B, 2, 100)
                 .failsOver(B, A, 3, 200)
                 .at(20)
@@ -246,12 +246,12 @@ class TheBestIsPromotedTest {
     @Test
     void noticesAnOrderThatWasNotHeeded() {
         withStandbysAt(100, 100)
-                .happens(new Happening.CommandGiven(new ClusterCommand.Failover(Optional.of(C), true)))
+                .happens(new TraceEvent.CommandGiven(new ClusterCommand.Failover(Optional.of(C), true)))
                 .decides(
                         2,
                         A,
                         B,
-                        new Evidence.OrderedByOperator(true, Story.begin().now()))
+                        new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
                 .violates(RULE, "the operator requested pg-test-3");
     }
 
@@ -265,7 +265,7 @@ class TheBestIsPromotedTest {
                         A,
                         B,
                         new Evidence.PostgresStopped(
-                                A, Optional.of(new Lsn(150)), Story.begin().now()))
+                                A, Optional.of(new Lsn(150)), HistoryBuilder.begin().now()))
                 .violates(RULE, "the primary had reported WAL up to 0/96");
     }
 
@@ -306,7 +306,7 @@ class TheBestIsPromotedTest {
                 .hearsStandby(B, 200)
                 .hearsStandby(C, 100)
                 .at(20.2)
-                .happens(new Happening.FenceEnded(Story.ORCHESTRATOR, A, new FenceOutcome.Fenced()))
+                .happens(new TraceEvent.FenceEnded(HistoryBuilder.ORCHESTRATOR, A, new FenceOutcome.Fenced()))
                 .decides(
                         2,
                         A,
@@ -360,7 +360,7 @@ class TheBestIsPromotedTest {
         stoppedIsChosen(withStandbysAt(100, 100), true).violates(RULE, "STOPPED");
     }
 
-    private static Story stoppedIsChosen(Story story, boolean forced) {
+    private static HistoryBuilder stoppedIsChosen(HistoryBuilder story, boolean forced) {
         return story.hearsStoppedStandby(B, 100)
                 .at(20.1)
                 .decides(2, A, B, new Evidence.OrderedByOperator(forced, story.now()));
@@ -369,13 +369,13 @@ class TheBestIsPromotedTest {
     @Test
     void onlyThePrimarysOwnOlderCopyExcusesWalThatItsSuccessorLacks() {
         var copy = new Fault.OlderCopy(Target.LEADER);
-        lacksWalOf(A, 2, Story.ofAWholeCluster().begins(copy, A)).keeps(RULE);
-        lacksWalOf(A, 2, Story.ofAWholeCluster().begins(copy, C)).violates(RULE, "had reported WAL up to 0/96");
-        var beforeItLed = Story.ofAWholeCluster().begins(copy, C).ends().at(12).failsOver(A, C, 2, 100);
+        lacksWalOf(A, 2, HistoryBuilder.ofAWholeCluster().begins(copy, A)).keeps(RULE);
+        lacksWalOf(A, 2, HistoryBuilder.ofAWholeCluster().begins(copy, C)).violates(RULE, "had reported WAL up to 0/96");
+        var beforeItLed = HistoryBuilder.ofAWholeCluster().begins(copy, C).ends().at(12).failsOver(A, C, 2, 100);
         lacksWalOf(C, 3, beforeItLed).violates(RULE, "had reported WAL up to 0/96");
     }
 
-    private static Story lacksWalOf(InstanceId primary, int epoch, Story story) {
+    private static HistoryBuilder lacksWalOf(InstanceId primary, int epoch, HistoryBuilder story) {
         story.at(19)
                 .hearsStandby(B, 100)
                 .hearsCrashed(primary, 150)
@@ -391,8 +391,8 @@ class TheBestIsPromotedTest {
         upgradedOnTimeline3().decides(5, A, B).violates(RULE, "pg-test-3 had 0/1F4");
     }
 
-    private static Story upgradedOnTimeline3() {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder upgradedOnTimeline3() {
+        return HistoryBuilder.ofAWholeCluster()
                 .failsOver(A, B, 2, 100)
                 .failsOver(B, A, 3, 200)
                 .upgrades(A, 4)

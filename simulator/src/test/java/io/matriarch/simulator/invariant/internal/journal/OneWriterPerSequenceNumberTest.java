@@ -2,39 +2,39 @@ package io.matriarch.simulator.invariant.internal.journal;
 
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterResumed;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import org.junit.jupiter.api.Test;
 
 class OneWriterPerSequenceNumberTest {
 
     private static final Invariant RULE = Invariant.ONE_WRITER_PER_SEQUENCE_NUMBER;
 
-    private static Story written(String writer, int number, Story story) {
-        return story.happens(new Happening.EventPersisted("cluster|x", number, writer, new ClusterPaused(story.now())));
+    private static HistoryBuilder written(String writer, int number, HistoryBuilder story) {
+        return story.happens(new TraceEvent.EventPersisted("cluster|x", number, writer, new ClusterPaused(story.now())));
     }
 
     @Test
     void noticesANumberThatIsWrittenTwice() {
-        written("two", 1, written("one", 1, Story.begin())).violates(RULE, "already exists");
+        written("two", 1, written("one", 1, HistoryBuilder.begin())).violates(RULE, "already exists");
     }
 
     @Test
     void noticesANumberThatIsLeftOut() {
-        written("one", 3, written("one", 1, Story.begin())).violates(RULE, "number 3");
+        written("one", 3, written("one", 1, HistoryBuilder.begin())).violates(RULE, "number 3");
     }
 
     @Test
     void noticesAWriterThatGoesOnAfterAnother() {
-        var story = written("two", 2, written("one", 1, Story.begin()));
+        var story = written("two", 2, written("one", 1, HistoryBuilder.begin()));
         written("one", 3, story).violates(RULE, "after two has written");
     }
 
     @Test
     void aRestoredJournalGoesOnFromItsOwnEnd() {
-        var story = written("one", 2, written("one", 1, Story.begin()));
-        story.happens(new Happening.JournalReplaced(1, story.state()));
+        var story = written("one", 2, written("one", 1, HistoryBuilder.begin()));
+        story.happens(new TraceEvent.JournalReplaced(1, story.state()));
 
         written("two", 2, story).keeps(RULE);
         written("two", 2, story).violates(RULE, "already exists");
@@ -42,9 +42,9 @@ class OneWriterPerSequenceNumberTest {
 
     @Test
     void letsOneTakeOverFromAnother() {
-        var story = written("one", 2, written("one", 1, Story.begin()));
+        var story = written("one", 2, written("one", 1, HistoryBuilder.begin()));
         written("two", 3, story)
-                .happens(new Happening.EventPersisted("cluster|y", 1, "one", new ClusterResumed(story.now())))
+                .happens(new TraceEvent.EventPersisted("cluster|y", 1, "one", new ClusterResumed(story.now())))
                 .keeps(RULE);
     }
 }

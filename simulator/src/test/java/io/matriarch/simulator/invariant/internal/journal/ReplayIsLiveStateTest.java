@@ -1,10 +1,10 @@
 package io.matriarch.simulator.invariant.internal.journal;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.protocol.agent.Appeal;
+import io.matriarch.protocol.agent.FailsafeRequest;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.cluster.StandbyRecord;
@@ -17,10 +17,10 @@ import io.matriarch.protocol.event.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.simulator.history.Happening;
-import io.matriarch.simulator.invariant.FakeTruth;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.invariant.FakeFinalState;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,16 +42,16 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesAnOrderToLeadThatWasNotDecided() {
-        Story.ofAWholeCluster().tells(B, lead(2, Optional.empty())).violates(RULE, "to be leader in epoch 2");
+        HistoryBuilder.ofAWholeCluster().tells(B, lead(2, Optional.empty())).violates(RULE, "to be leader in epoch 2");
     }
 
     @Test
     void noticesAPledgeThatIsAskedForWithoutARevocation() {
         var detach = new ToAgent.Assign(new Assignment.Detach(new Epoch(2)));
-        var story = Story.ofAWholeCluster();
+        var story = HistoryBuilder.ofAWholeCluster();
         story.tells(B, detach).violates(RULE, "to detach for epoch 2");
 
-        var revoked = Story.ofAWholeCluster().suspects(A);
+        var revoked = HistoryBuilder.ofAWholeCluster().suspects(A);
         revoked.persists(new RevocationStarted(
                         revoked.operation(),
                         new Epoch(2),
@@ -69,7 +69,7 @@ class ReplayIsLiveStateTest {
 
     @Test
     void letsTheChosenOneLeadOnceItWasDecided() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .suspects(A)
                 .decides(2, A, B)
                 .tells(B, lead(2, Optional.empty()))
@@ -78,7 +78,7 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesThatFollowersAreSentTooEarly() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .suspects(A)
                 .decides(2, A, B)
                 .tells(C, follow(2, false))
@@ -89,7 +89,7 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesASuccessorThatIsToldToLeadBeforeTheOldLeaderHasStopped() {
-        var story = Story.ofAWholeCluster();
+        var story = HistoryBuilder.ofAWholeCluster();
         var operation = story.operation();
         story.persists(new SwitchoverStarted(operation, new Epoch(2), A, B, List.of(), story.now()))
                 .tells(B, lead(2, Optional.of(new Lsn(100))))
@@ -98,13 +98,13 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesALeaderThatIsToldToHandOverBeforeItIsPrepared() {
-        var story = Story.ofAWholeCluster();
+        var story = HistoryBuilder.ofAWholeCluster();
         var operation = story.operation();
         story.persists(new SwitchoverStarted(operation, new Epoch(2), A, B, List.of(), story.now()))
                 .persists(new SwitchoverPrepared(operation, A, story.now()))
                 .tells(A, follow(2, false))
                 .keeps(RULE);
-        var hasty = Story.ofAWholeCluster();
+        var hasty = HistoryBuilder.ofAWholeCluster();
         hasty.persists(new SwitchoverStarted(operation, new Epoch(2), A, B, List.of(), hasty.now()))
                 .tells(A, follow(2, false))
                 .violates(RULE, "to follow");
@@ -112,7 +112,7 @@ class ReplayIsLiveStateTest {
 
     @Test
     void letsTheSuccessorLeadFromWhereTheOldLeaderStopped() {
-        var story = Story.ofAWholeCluster();
+        var story = HistoryBuilder.ofAWholeCluster();
         var operation = story.operation();
         story.persists(new SwitchoverStarted(operation, new Epoch(2), A, B, List.of(), story.now()))
                 .persists(new SwitchoverLeaderStopped(operation, A, new Lsn(100), story.now()))
@@ -124,22 +124,22 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesAFenceOfSomebodyWhoIsNotSuspected() {
-        Story.ofAWholeCluster()
-                .happens(new Happening.FenceBegun(Story.ORCHESTRATOR, A))
+        HistoryBuilder.ofAWholeCluster()
+                .happens(new TraceEvent.FenceBegun(HistoryBuilder.ORCHESTRATOR, A))
                 .violates(RULE, "not suspected");
     }
 
     @Test
     void noticesAWorkThatTheJournalDoesNotKnow() {
-        var story = Story.ofAWholeCluster();
+        var story = HistoryBuilder.ofAWholeCluster();
         story.tells(A, new ToAgent.Perform(story.operation(), new Epoch(1), ToAgent.Work.RESTART))
                 .violates(RULE, "RESTART");
     }
 
     @Test
     void noticesALiveStateThatTheJournalDoesNotTell() {
-        var story = Story.ofAWholeCluster();
-        var truth = FakeTruth.led(A, story.journal());
+        var story = HistoryBuilder.ofAWholeCluster();
+        var truth = FakeFinalState.led(A, story.journal());
         truth.journal.removeLast();
         story.end(truth).violates(RULE);
     }
@@ -150,9 +150,9 @@ class ReplayIsLiveStateTest {
         endsBehind(80).violates(RULE, "and the last is 70 s old");
     }
 
-    private static Story endsBehind(double seconds) {
-        var story = Story.ofAWholeCluster();
-        var truth = FakeTruth.led(A, story.journal());
+    private static HistoryBuilder endsBehind(double seconds) {
+        var story = HistoryBuilder.ofAWholeCluster();
+        var truth = FakeFinalState.led(A, story.journal());
         story.persists(new ClusterPaused(story.now()));
         truth.journal = story.journal();
         return story.at(seconds).end(truth);
@@ -160,8 +160,8 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesWhatIsNotReadAsItWasWritten() {
-        var story = Story.ofAWholeCluster();
-        var truth = FakeTruth.led(A, story.journal());
+        var story = HistoryBuilder.ofAWholeCluster();
+        var truth = FakeFinalState.led(A, story.journal());
         truth.misread = Optional.of("this was written, and that is read");
         story.end(truth).violates(RULE, "that is read");
     }
@@ -169,10 +169,10 @@ class ReplayIsLiveStateTest {
     @Test
     void noticesALeaderThatIsToGiveWayThoughItMayBeBack() {
         var follow = new Assignment.Follow(new Epoch(2), B, new NodeAddress("10.0.0.2"), 5432, false, Optional.empty());
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .suspects(A)
                 .decides(2, A, B)
-                .tells(A, new ToAgent.Assign(follow.asThoughtLost()))
+                .tells(A, new ToAgent.Assign(follow.forSuspectedPrimary()))
                 .keeps(RULE)
                 .tells(A, new ToAgent.Assign(follow))
                 .violates(RULE, "to follow pg-test-2 in epoch 2");
@@ -180,8 +180,8 @@ class ReplayIsLiveStateTest {
 
     @Test
     void noticesThatALeaderIsConfirmedWhileItIsReplaced() {
-        var appeal = new Appeal(A, new Epoch(1), 7, 0, Duration.ofSeconds(7), Duration.ofSeconds(13), false);
-        Story.ofAWholeCluster()
+        var appeal = new FailsafeRequest(A, new Epoch(1), 7, 0, Duration.ofSeconds(7), Duration.ofSeconds(13), false);
+        HistoryBuilder.ofAWholeCluster()
                 .tells(B, new ToAgent.Consider(appeal))
                 .suspects(A)
                 .decides(2, A, B)

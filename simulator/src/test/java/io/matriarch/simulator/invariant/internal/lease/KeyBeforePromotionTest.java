@@ -1,15 +1,15 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,12 +21,12 @@ class KeyBeforePromotionTest {
 
     @Test
     void noticesAPromotionWithoutTheKey() {
-        Story.ofAWholeCluster().pledges(B, 2).works(B, 2, PROMOTE).violates(RULE, "held by pg-test-1 for epoch 1");
+        HistoryBuilder.ofAWholeCluster().pledges(B, 2).works(B, 2, PROMOTE).violates(RULE, "held by pg-test-1 for epoch 1");
     }
 
     @Test
     void noticesAPromotionUnderTheKeyOfAnotherEpoch() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .pledges(B, 2)
                 .losesKey(A)
                 .takesKey(B, 2)
@@ -37,8 +37,8 @@ class KeyBeforePromotionTest {
 
     @Test
     void letsALeaderRestartThatStandbysVouchFor() {
-        var vouched = new Happening.CanaryAcknowledged(A, new Epoch(1), 19_000_000_000L);
-        Story.ofAWholeCluster()
+        var vouched = new TraceEvent.CanaryAcknowledged(A, new Epoch(1), 19_000_000_000L);
+        HistoryBuilder.ofAWholeCluster()
                 .at(19.1)
                 .happens(vouched)
                 .ceases(A)
@@ -46,7 +46,7 @@ class KeyBeforePromotionTest {
                 .at(20)
                 .works(A, 1, new ServerWork.StartPrimary())
                 .keeps(RULE);
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .at(19.1)
                 .ceases(A)
                 .losesKey(A)
@@ -57,7 +57,7 @@ class KeyBeforePromotionTest {
 
     @Test
     void isContentWithAPromotionUnderTheKey() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .pledges(B, 2)
                 .losesKey(A)
                 .takesKey(B, 2)
@@ -68,7 +68,7 @@ class KeyBeforePromotionTest {
 
     @Test
     void noticesAKeyThatWasLostMeanwhile() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.CutFromEtcd(Target.LEADER), A)
                 .losesKey(A)
                 .works(A, 1, new ServerWork.StartPrimary())

@@ -1,13 +1,13 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import org.junit.jupiter.api.Test;
 
 class KillsHaveCausesTest {
@@ -16,9 +16,9 @@ class KillsHaveCausesTest {
 
     @Test
     void noticesALeaderThatIsKilledForASwitchover() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.Switchover())
-                .happens(new Happening.KillOrdered(A, "agent"))
+                .happens(new TraceEvent.KillOrdered(A, "agent"))
                 .violates(
                         RULE,
                         "PostgreSQL on pg-test-1 was killed by agent while it accepted writes, although there was no fault");
@@ -26,18 +26,18 @@ class KillsHaveCausesTest {
 
     @Test
     void isNotAskedOfOneThatAcceptsNoWrites() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.ForcedFailover())
-                .happens(new Happening.CeasedToBeWritable(A, "shutdown"))
-                .happens(new Happening.KillOrdered(A, "agent"))
+                .happens(new TraceEvent.CeasedToBeWritable(A, "shutdown"))
+                .happens(new TraceEvent.KillOrdered(A, "agent"))
                 .keeps(RULE);
     }
 
     @Test
     void isNotAskedWhereSomethingHasGoneWrong() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.AgentFrozen(Target.STANDBY), B)
-                .happens(new Happening.KillOrdered(A, "agent"))
+                .happens(new TraceEvent.KillOrdered(A, "agent"))
                 .keeps(RULE);
     }
 }

@@ -1,12 +1,12 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import org.junit.jupiter.api.Test;
 
 class LeaseAndEpochMoveForwardTest {
@@ -15,50 +15,50 @@ class LeaseAndEpochMoveForwardTest {
 
     @Test
     void noticesAKeyTakenFromWhoHoldsIt() {
-        Story.ofAWholeCluster().takesKey(B, 2).violates(RULE, "while pg-test-1 was primary");
+        HistoryBuilder.ofAWholeCluster().takesKey(B, 2).violates(RULE, "while pg-test-1 was primary");
     }
 
     @Test
     void noticesAnEpochUsedTwice() {
-        Story.ofAWholeCluster().losesKey(A).takesKey(B, 1).violates(RULE, "epoch 1");
+        HistoryBuilder.ofAWholeCluster().losesKey(A).takesKey(B, 1).violates(RULE, "epoch 1");
     }
 
     @Test
     void noticesAnEpochBelowTheRecord() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .losesKey(A)
-                .happens(new Happening.EpochRecorded(new Epoch(5), "pg-test-3", 20))
+                .happens(new TraceEvent.EpochRecorded(new Epoch(5), "pg-test-3", 20))
                 .takesKey(B, 4)
                 .violates(RULE, "is already recorded");
     }
 
     @Test
     void noticesAChangeInAnEpochThatIsOnRecordAlready() {
-        Story.ofAWholeCluster()
-                .happens(new Happening.EpochRecorded(new Epoch(5), "pg-test-3", 20))
+        HistoryBuilder.ofAWholeCluster()
+                .happens(new TraceEvent.EpochRecorded(new Epoch(5), "pg-test-3", 20))
                 .decides(5, A, B)
                 .violates(RULE, "is assigned in epoch 5, but epoch 5 is already recorded");
-        Story.ofAWholeCluster()
-                .happens(new Happening.EpochRecorded(new Epoch(5), "pg-test-3", 20))
+        HistoryBuilder.ofAWholeCluster()
+                .happens(new TraceEvent.EpochRecorded(new Epoch(5), "pg-test-3", 20))
                 .decides(6, A, B)
                 .keeps(RULE);
     }
 
     @Test
     void noticesTwoChangesInOneEpoch() {
-        Story.ofAWholeCluster().decides(2, A, B).decides(2, A, Story.C).violates(RULE, "the journal is at epoch 2");
+        HistoryBuilder.ofAWholeCluster().decides(2, A, B).decides(2, A, HistoryBuilder.C).violates(RULE, "the journal is at epoch 2");
     }
 
     @Test
     void noticesWhoWouldOverlookAChange() {
-        Story.ofAWholeCluster()
-                .happens(new Happening.ChangeOverlooked("/pg/pg-test/leader", "/pg/pg-test/history"))
+        HistoryBuilder.ofAWholeCluster()
+                .happens(new TraceEvent.ChangeOverlooked("/pg/pg-test/leader", "/pg/pg-test/history"))
                 .violates(RULE, "leader would succeed even if /pg/pg-test/history had changed");
     }
 
     @Test
     void letsTheHolderTakeItAgainAndOthersInALaterEpoch() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .losesKey(A)
                 .takesKey(A, 1)
                 .losesKey(A)

@@ -1,19 +1,19 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.agent.Pledge;
+import io.matriarch.agent.PersistedState;
 import io.matriarch.agent.ServerWork;
 import io.matriarch.protocol.agent.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ class NoStaleCommandTakesEffectTest {
 
     @Test
     void noticesWorkInAnEpochThatWasGivenUp() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .pledges(B, 3)
                 .works(B, 2, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()))
                 .violates(RULE, "after it persisted epoch 3");
@@ -33,25 +33,25 @@ class NoStaleCommandTakesEffectTest {
 
     @Test
     void noticesAPledgeThatGoesBack() {
-        Story.ofAWholeCluster().pledges(B, 3).pledges(B, 2).violates(RULE, "decreases from 3 to 2");
+        HistoryBuilder.ofAWholeCluster().pledges(B, 3).pledges(B, 2).violates(RULE, "decreases from 3 to 2");
     }
 
     @Test
     void noticesAPrimaryStartedBelowTheRecord() {
-        Story.ofAWholeCluster()
-                .happens(new Happening.EpochRecorded(new Epoch(2), "pg-test-2", 20))
+        HistoryBuilder.ofAWholeCluster()
+                .happens(new TraceEvent.EpochRecorded(new Epoch(2), "pg-test-2", 20))
                 .works(A, 1, new ServerWork.StartPrimary())
                 .violates(RULE, "is already recorded");
     }
 
     @Test
     void noticesAWorkThatWasOrderedTooLateAndDoneAllTheSame() {
-        var story = Story.ofAWholeCluster().pledges(B, 3);
+        var story = HistoryBuilder.ofAWholeCluster().pledges(B, 3);
         var operation = story.operation();
         story.tells(B, new ToAgent.Perform(operation, new Epoch(2), ToAgent.Work.RESTART))
-                .happens(new Happening.PledgeSaved(
+                .happens(new TraceEvent.PledgeSaved(
                         B,
-                        new Pledge(
+                        new PersistedState(
                                 new Epoch(3),
                                 Optional.empty(),
                                 Optional.empty(),
@@ -61,26 +61,26 @@ class NoStaleCommandTakesEffectTest {
 
     @Test
     void noticesAnOlderWordThatOverrulesTheNewerOneOfTheSameEpoch() {
-        Story.ofAWholeCluster()
-                .pledges(C, Story.follow(2, true))
-                .pledges(C, Story.follow(2, false))
+        HistoryBuilder.ofAWholeCluster()
+                .pledges(C, HistoryBuilder.follow(2, true))
+                .pledges(C, HistoryBuilder.follow(2, false))
                 .violates(RULE, "pg-test-3 reverts from Follow to Follow in epoch 2");
     }
 
     @Test
     void isContentWithWhoIsToLetGoOnceMoreInTheNextEpochOrToRest() {
-        Story.ofAWholeCluster()
-                .pledges(C, Story.follow(2, false))
-                .pledges(C, Story.follow(2, true))
+        HistoryBuilder.ofAWholeCluster()
+                .pledges(C, HistoryBuilder.follow(2, false))
+                .pledges(C, HistoryBuilder.follow(2, true))
                 .pledges(C, new Assignment.Detach(new Epoch(3)))
-                .pledges(C, Story.follow(3, true))
+                .pledges(C, HistoryBuilder.follow(3, true))
                 .pledges(C, new Assignment.Rest(new Epoch(3)))
                 .keeps(RULE);
     }
 
     @Test
     void letsWorkGoOnInTheEpochOfThePledge() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .pledges(B, 3)
                 .works(B, 3, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()))
                 .pledges(B, 4)
@@ -90,9 +90,9 @@ class NoStaleCommandTakesEffectTest {
     @Test
     void noticesWhatIsDoneTwice() {
         var outcome = new Outcome(new OperationId("op-9"), Optional.empty());
-        Story.ofAWholeCluster()
-                .happens(new Happening.PledgeSaved(
-                        B, new Pledge(new Epoch(1), Optional.empty(), Optional.empty(), List.of(outcome, outcome))))
+        HistoryBuilder.ofAWholeCluster()
+                .happens(new TraceEvent.PledgeSaved(
+                        B, new PersistedState(new Epoch(1), Optional.empty(), Optional.empty(), List.of(outcome, outcome))))
                 .violates(RULE, "pg-test-2 performed op-9 twice");
     }
 }

@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant.internal.lease;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.event.ClusterRemovalStarted;
@@ -11,17 +11,17 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import org.junit.jupiter.api.Test;
 
 class NoWriteOnAnOldTimelineTest {
 
     private static final Invariant RULE = Invariant.NO_WRITE_ON_AN_OLD_TIMELINE;
 
-    private static Story afterAFailover() {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder afterAFailover() {
+        return HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .at(20)
@@ -42,9 +42,9 @@ class NoWriteOnAnOldTimelineTest {
 
     @Test
     void numbersBeginAnewWhereAnOperatorForcesOneThatWasLeftBehind() {
-        leftBehindLeads(new Evidence.OrderedByOperator(true, Story.begin().now()))
+        leftBehindLeads(new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
                 .keeps(RULE);
-        leftBehindLeads(new Evidence.OrderedByOperator(false, Story.begin().now()))
+        leftBehindLeads(new Evidence.OrderedByOperator(false, HistoryBuilder.begin().now()))
                 .violates(RULE, "on timeline 2 after a write on timeline 3");
     }
 
@@ -68,10 +68,10 @@ class NoWriteOnAnOldTimelineTest {
         oldPrimaryWritesAfterRemoval(true, B).at(32).acknowledges(B, 2, 300).violates(RULE, "another server");
     }
 
-    private static Story oldPrimaryWritesAfterRemoval(boolean deleteData, InstanceId deleted) {
+    private static HistoryBuilder oldPrimaryWritesAfterRemoval(boolean deleteData, InstanceId deleted) {
         var story = afterAFailover().at(30).losesKey(B);
         return story.persists(new ClusterRemovalStarted(new OperationId("op"), deleteData, story.now()))
-                .happens(new Happening.DataReplaced(deleted, "deleted", false))
+                .happens(new TraceEvent.DataReplaced(deleted, "deleted", false))
                 .pledges(A, 102)
                 .takesKey(A, 102)
                 .becomesWritable(A, 1, 1, 0)
@@ -79,7 +79,7 @@ class NoWriteOnAnOldTimelineTest {
                 .acknowledges(A, 1, 150);
     }
 
-    private static Story oldPrimaryWritesAfterAdoptionOf(InstanceId leader, boolean forced) {
+    private static HistoryBuilder oldPrimaryWritesAfterAdoptionOf(InstanceId leader, boolean forced) {
         var story = afterAFailover().at(30).losesKey(B);
         return story.adopts(leader, false, new Evidence.OrderedByOperator(forced, story.now()))
                 .pledges(A, 102)
@@ -89,7 +89,7 @@ class NoWriteOnAnOldTimelineTest {
                 .acknowledges(A, 1, 150);
     }
 
-    private static Story leftBehindLeads(Evidence ordered) {
+    private static HistoryBuilder leftBehindLeads(Evidence ordered) {
         return afterAFailover()
                 .at(30)
                 .failsOver(B, C, 3, 300)
@@ -107,7 +107,7 @@ class NoWriteOnAnOldTimelineTest {
 
     @Test
     void noticesTwoServersOnTheSameTimeline() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .becomesWritable(B, 1, 1, 0)
                 .acknowledges(B, 1, 100)
                 .at(11)
@@ -117,7 +117,7 @@ class NoWriteOnAnOldTimelineTest {
 
     @Test
     void whoWasPromotedByHandCountsFromWhenItLeads() {
-        var story = Story.ofAWholeCluster()
+        var story = HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .ceases(A)
                 .losesKey(A)
@@ -135,7 +135,7 @@ class NoWriteOnAnOldTimelineTest {
 
     @Test
     void countsTheWindowOfAMachineThatStoodStill() {
-        var story = Story.ofAWholeCluster()
+        var story = HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.MachineStalled(Target.LEADER), A)
                 .at(20)
                 .failsOver(A, B, 2, 100)
@@ -145,12 +145,12 @@ class NoWriteOnAnOldTimelineTest {
                 .at(21.5)
                 .acknowledges(A, 1, 120)
                 .keeps(RULE);
-        assertThat(story.checkers().excused()).containsKey("1 machine stalled past its lease");
+        assertThat(story.checkers().exempted()).containsKey("1 machine stalled past its lease");
     }
 
     @Test
     void forgivesThatMachineNoLongerThanItTakesToWakeUp() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.MachineStalled(Target.LEADER), A)
                 .at(20)
                 .failsOver(A, B, 2, 100)
@@ -164,7 +164,7 @@ class NoWriteOnAnOldTimelineTest {
 
     @Test
     void doesNotHoldAgainstTheHolderOfTheKeyThatAMachineWokeUpInMidStart() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.MachineStalled(Target.LEADER), A)
                 .at(20)
                 .failsOver(A, B, 2, 100)

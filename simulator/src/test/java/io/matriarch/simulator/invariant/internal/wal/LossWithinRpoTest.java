@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant.internal.wal;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.Assignment;
@@ -14,9 +14,9 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import io.matriarch.simulator.sla.Loss;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +28,8 @@ class LossWithinRpoTest {
     private static final Invariant RULE = Invariant.LOSS_WITHIN_RPO;
 
     /** A has acknowledged up to 3,000,000, has said so, and B takes over at 100. */
-    private static Story withALoss(Evidence... evidence) {
-        var story = Story.ofAWholeCluster()
+    private static HistoryBuilder withALoss(Evidence... evidence) {
+        var story = HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .acknowledges(A, 1, 3_000_000)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
@@ -80,8 +80,8 @@ class LossWithinRpoTest {
     }
 
     /** A acknowledges so many writes of 100,000 bytes, one every 0.2 s, and reports none of them; B takes over without them. */
-    private static Story withUnreportedWrites(int writes) {
-        var story = Story.ofAWholeCluster().acknowledges(A, 1, 100).hearsPrimary(A, 1, 100);
+    private static HistoryBuilder withUnreportedWrites(int writes) {
+        var story = HistoryBuilder.ofAWholeCluster().acknowledges(A, 1, 100).hearsPrimary(A, 1, 100);
         for (var write = 1; write <= writes; write++) {
             story.at(10 + 0.2 * write).acknowledges(A, 1, 100 + 100_000L * write);
         }
@@ -103,7 +103,7 @@ class LossWithinRpoTest {
 
     @Test
     void countsWhatAnOperatorForced() {
-        var story = withALoss(new Evidence.OrderedByOperator(true, Story.begin().now()))
+        var story = withALoss(new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
                 .keeps(RULE);
         assertThat(story.checkers().losses())
                 .singleElement()
@@ -112,7 +112,7 @@ class LossWithinRpoTest {
 
     @Test
     void seesNoLossWhereTheSuccessorHasAll() {
-        var story = Story.ofAWholeCluster()
+        var story = HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .failsOver(A, B, 2, 100)
@@ -123,7 +123,7 @@ class LossWithinRpoTest {
 
     @Test
     void allowsNoLossAtASwitchover() {
-        var story = Story.ofAWholeCluster().acknowledges(A, 1, 101);
+        var story = HistoryBuilder.ofAWholeCluster().acknowledges(A, 1, 101);
         story.persists(new SwitchoverStarted(story.operation(), new Epoch(2), A, B, List.of(), story.now()))
                 .ceases(A)
                 .losesKey(A)
@@ -135,7 +135,7 @@ class LossWithinRpoTest {
 
     @Test
     void countsWhatAMachineAcknowledgedThatStoodStillWhereItWasLost() {
-        var story = Story.ofAWholeCluster()
+        var story = HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 100)
                 .begins(new Fault.MachineStalled(Target.LEADER), A)
                 .failsOver(A, B, 2, 100)
@@ -155,7 +155,7 @@ class LossWithinRpoTest {
 
     @Test
     void doesNotExcuseWhatWasLostBeforeTheMachineStoodStill() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 3_000_000)
                 .hearsPrimary(A, 1, 3_000_000)
                 .at(11)
@@ -168,13 +168,13 @@ class LossWithinRpoTest {
 
     @Test
     void excusesNoLaterLossWithAnOldDecision() {
-        Story.ofAWholeCluster()
+        HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .failsOver(A, B, 2, 100)
                 .acknowledges(B, 2, 500)
                 .at(20)
                 .ceases(B)
-                .happens(new Happening.WalDiscarded(B, new Timeline(2), new Lsn(300), new Lsn(500), false))
+                .happens(new TraceEvent.WalDiscarded(B, new Timeline(2), new Lsn(300), new Lsn(500), false))
                 .becomesWritable(B, 2, 1, 100)
                 .endsWellUnder(B)
                 .violates(RULE, "the limit is 0 bytes");
@@ -182,7 +182,7 @@ class LossWithinRpoTest {
 
     @Test
     void countsOfAForkOnlyWhatItHasItself() {
-        var story = Story.ofAWholeCluster()
+        var story = HistoryBuilder.ofAWholeCluster()
                 .acknowledges(A, 1, 3_000_000)
                 .begins(new Fault.HostCrashed(Target.LEADER), A)
                 .failsOver(A, B, 2, 3_000_000)
@@ -209,12 +209,12 @@ class LossWithinRpoTest {
                 .violates(RULE, "pg-test-1 was not fenced");
     }
 
-    private static Story backWithoutEtcd(Story story) {
+    private static HistoryBuilder backWithoutEtcd(HistoryBuilder story) {
         return story.begins(new Fault.CutFromEtcd(Target.LEADER), A).ceases(A).becomesWritable(A, 1, 1, 100);
     }
 
-    private static Story heldForFenced() {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder heldForFenced() {
+        return HistoryBuilder.ofAWholeCluster()
                 .suspects(A)
                 .hearsStandby(B, 100)
                 .decides(
@@ -222,12 +222,12 @@ class LossWithinRpoTest {
                         A,
                         B,
                         new Evidence.AgentUnreachable(
-                                A, Duration.ofSeconds(5), Story.begin().now()))
+                                A, Duration.ofSeconds(5), HistoryBuilder.begin().now()))
                 .at(11);
     }
 
     /** A acknowledges up to {@code end}, and B leads from 100. */
-    private static Story lateLoss(Story story, long end) {
+    private static HistoryBuilder lateLoss(HistoryBuilder story, long end) {
         return story.acknowledges(A, 1, end)
                 .at(12)
                 .ceases(A)

@@ -1,8 +1,8 @@
 package io.matriarch.simulator.invariant.internal.wal;
 
-import static io.matriarch.simulator.invariant.Story.A;
-import static io.matriarch.simulator.invariant.Story.B;
-import static io.matriarch.simulator.invariant.Story.C;
+import static io.matriarch.simulator.invariant.HistoryBuilder.A;
+import static io.matriarch.simulator.invariant.HistoryBuilder.B;
+import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.protocol.event.ClusterPaused;
 import io.matriarch.protocol.event.ClusterResumed;
@@ -11,9 +11,9 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.Happening;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Story;
+import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,14 +22,14 @@ class WalIsKeptTest {
 
     private static final Invariant RULE = Invariant.CONVERGES_AFTER_HEALING;
 
-    private static Story promoted(InstanceId instance) {
-        return Story.ofAWholeCluster()
+    private static HistoryBuilder promoted(InstanceId instance) {
+        return HistoryBuilder.ofAWholeCluster()
                 .ceases(A)
-                .happens(new Happening.BecameWritable(instance, new Timeline(2), new Timeline(1), new Lsn(100)));
+                .happens(new TraceEvent.BecameWritable(instance, new Timeline(2), new Timeline(1), new Lsn(100)));
     }
 
-    private static Happening keepsFor(String... slots) {
-        return new Happening.WalKept(B, List.of(slots));
+    private static TraceEvent keepsFor(String... slots) {
+        return new TraceEvent.WalKept(B, List.of(slots));
     }
 
     @Test
@@ -63,9 +63,9 @@ class WalIsKeptTest {
 
     @Test
     void waitsForTheAgentOfOneThatHasNone() {
-        var story = promoted(B).happens(new Happening.AgentEnded(B, "killed"));
+        var story = promoted(B).happens(new TraceEvent.AgentEnded(B, "killed"));
         story.at(16).streams(A, B).keeps(RULE);
-        story.happens(new Happening.AgentStarted(B)).at(22).streams(C, B).violates(RULE, "for every other member");
+        story.happens(new TraceEvent.AgentStarted(B)).at(22).streams(C, B).violates(RULE, "for every other member");
     }
 
     @Test
@@ -75,13 +75,13 @@ class WalIsKeptTest {
 
     @Test
     void asksAgainAfterARestartButNotAfterAThaw() {
-        var frozen = new Happening.CeasedToBeWritable(B, Happening.CeasedToBeWritable.FROZEN);
-        var writable = new Happening.BecameWritable(B, new Timeline(2), new Timeline(1), new Lsn(100));
+        var frozen = new TraceEvent.CeasedToBeWritable(B, TraceEvent.CeasedToBeWritable.FROZEN);
+        var writable = new TraceEvent.BecameWritable(B, new Timeline(2), new Timeline(1), new Lsn(100));
         var story = promoted(B).happens(keepsFor("pg_test_1", "pg_test_3"));
 
         story.happens(frozen).happens(writable).at(16).streams(A, B).keeps(RULE);
         story.happens(frozen)
-                .happens(new Happening.ServerEnded(B, "killed"))
+                .happens(new TraceEvent.ServerEnded(B, "killed"))
                 .happens(writable)
                 .at(22)
                 .streams(C, B)

@@ -1,0 +1,31 @@
+package io.matriarch.agent;
+
+import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What the REST endpoints say of a server whose health check has timed out: the same as before, for a while. A load balancer closes every
+ * session of a server that is marked down. For one thread.
+ */
+final class LastHealthCheck {
+
+    private Optional<PostgresReport> answered = Optional.empty();
+    private long answeredNanos;
+
+    /** {@code report}, with the last answer of its server in place of a silence shorter than {@code tolerance}. */
+    AgentReport bridge(AgentReport report, Duration tolerance, long nowNanos) {
+        var server = report.postgres();
+        if (server.state() != ServerState.UNKNOWN) {
+            answered = Optional.of(server).filter(_ -> server.state() == ServerState.RUNNING);
+            answeredNanos = nowNanos;
+            return report;
+        }
+        return answered.filter(
+                        last -> last.role().equals(server.role()) && nowNanos - answeredNanos < tolerance.toNanos())
+                .map(report::with)
+                .orElse(report);
+    }
+}

@@ -1,0 +1,36 @@
+package io.matriarch.agent.postgres.internal.discard;
+
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.internal.server.InheritedConfiguration;
+import io.matriarch.agent.postgres.internal.server.Postmaster;
+import io.matriarch.agent.postgres.internal.server.Quoting;
+import io.matriarch.agent.postgres.internal.server.ServerFiles;
+import io.matriarch.agent.postgres.internal.server.Signal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Sets {@link DiscardedWalParameter}. The file is outside the data directory, so no clone or backup takes it along. */
+public record DiscardedWalFile(Home home, ServerFiles files, Postmaster postmaster) {
+
+    private static Path file(Home home) {
+        return home.directory().resolve("given-up.conf");
+    }
+
+    /** For the end of postgresql.conf. */
+    public static String include(Home home) {
+        return line(DiscardedWalParameter.PENDING) + "include_if_exists "
+                + Quoting.setting(file(home).toString()) + "\n";
+    }
+
+    /** Reloads in any case: the last agent may have ended between writing the file and the reload. */
+    public void write(String value) throws IOException {
+        files.update(file(home), line(value));
+        postmaster.signal(Signal.HUP);
+    }
+
+    private static String line(String value) {
+        return InheritedConfiguration.lines(new TreeMap<>(Map.of(DiscardedWalParameter.NAME, value)));
+    }
+}
