@@ -113,7 +113,7 @@
               </artifactSet>
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.matriarch.agent.AgentMain</mainClass>
+                  <mainClass>io.matriarch.agent.process.AgentMain</mainClass>
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
@@ -142,7 +142,7 @@
                 </exec>
                 <exec executable="bash" failonerror="true">
                   <arg value="${project.basedir}/../scripts/native-rewind-filter"/>
-                  <arg value="${project.build.outputDirectory}/io/matriarch/agent/postgres/internal/wal/rewind-filter.so"/>
+                  <arg value="${project.build.outputDirectory}/io/matriarch/agent/wal/rewind-filter.so"/>
                 </exec>
               </target>
             </configuration>

@@ -75,23 +75,23 @@
                   <resource>version.conf</resource>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>io/matriarch/server/shipped/agent.jar</resource>
+                  <resource>io/matriarch/orchestrator/server/shipped/agent.jar</resource>
                   <file>${shipped}/agent.jar</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>io/matriarch/server/shipped/runtime.tar.gz</resource>
+                  <resource>io/matriarch/orchestrator/server/shipped/runtime.tar.gz</resource>
                   <file>${shipped}/runtime.tar.gz</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>io/matriarch/server/shipped/cache.tar.gz</resource>
+                  <resource>io/matriarch/orchestrator/server/shipped/cache.tar.gz</resource>
                   <file>${shipped}/cache.tar.gz</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>io/matriarch/server/shipped/architecture</resource>
+                  <resource>io/matriarch/orchestrator/server/shipped/architecture</resource>
                   <file>${shipped}/architecture</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.matriarch.cli.Main</mainClass>
+                  <mainClass>io.matriarch.app.cli.Main</mainClass>
                   <manifestEntries>
                     <Implementation-Title>Matriarch</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>

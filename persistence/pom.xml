@@ -109,8 +109,8 @@
             </goals>
             <configuration>
               <includes>
-                <include>io/matriarch/testing/TestPostgres*.class</include>
-                <include>io/matriarch/persistence/SampleEvents.class</include>
+                <include>io/matriarch/persistence/testing/TestPostgres*.class</include>
+                <include>io/matriarch/persistence/testing/SampleEvents.class</include>
               </includes>
             </configuration>
           </execution>

@@ -2,7 +2,7 @@ package io.matriarch.packaging;
 
 import static java.util.Objects.requireNonNull;
 
-import io.matriarch.cli.Subcommand;
+import io.matriarch.app.cli.shell.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

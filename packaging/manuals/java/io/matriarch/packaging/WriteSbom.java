@@ -25,7 +25,7 @@ public final class WriteSbom {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String JAR = "lib/matriarch.jar";
-    private static final String SHIPPED = "io/matriarch/server/shipped/";
+    private static final String SHIPPED = "io/matriarch/orchestrator/server/shipped/";
     private static final String CONSOLE = "io/matriarch/console/";
     private static final Pattern CONSOLE_LIBRARY = Pattern.compile("^== (\\S+) (\\S+) \\((.+)\\)$", Pattern.MULTILINE);
 

@@ -1,5 +1,6 @@
 package io.matriarch.agent.callback;
 
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

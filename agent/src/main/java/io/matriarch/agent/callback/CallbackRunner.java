@@ -1,9 +1,10 @@
 package io.matriarch.agent.callback;
 
-import io.matriarch.agent.postgres.OsAccount;
-import io.matriarch.agent.sidecar.Conditions;
+
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.condition.Condition;
+import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 /**
- * Users' commands that run on the host when PostgreSQL starts, stops or changes its role, as Patroni's callbacks do. Nothing waits for them.
- * Start with {@link io.matriarch.agent.callback.CallbackTrigger}.
+ * Runs the user's commands when PostgreSQL starts, stops or changes its role, as Patroni does. Start with
+ * CallbackTrigger.
  */
 @NullMarked
 package io.matriarch.agent.callback;

@@ -1,9 +1,9 @@
 package io.matriarch.agent.deadman;
 
-import io.matriarch.agent.deadman.internal.StoppedProcesses;
-import io.matriarch.agent.deadman.internal.WatchdogRule;
-import io.matriarch.agent.postgres.Processes;
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.agent.system.StoppedProcesses;
+import io.matriarch.agent.system.Processes;
+import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.deadman;
 
+
 import java.util.Optional;
 
 /**

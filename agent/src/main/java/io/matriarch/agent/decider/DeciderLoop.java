@@ -1,18 +1,19 @@
 package io.matriarch.agent.decider;
 
-import io.matriarch.agent.Input;
-import io.matriarch.failover.Timings;
-import io.matriarch.lease.DeciderKeys;
-import io.matriarch.lease.DeciderProtocol;
-import io.matriarch.lease.DeciderView;
-import io.matriarch.lease.EtcdCaller;
-import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.EtcdStep;
-import io.matriarch.lease.WatchRule;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.Member;
+
+import io.matriarch.agent.state.Input;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.etcd.decider.DeciderKeys;
+import io.matriarch.etcd.decider.DeciderProtocol;
+import io.matriarch.etcd.decider.DeciderView;
+import io.matriarch.etcd.client.EtcdCaller;
+import io.matriarch.etcd.lease.LeaderKeys;
+import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.watch.WatchRule;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.member.MemberNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

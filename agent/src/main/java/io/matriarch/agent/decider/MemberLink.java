@@ -1,10 +1,11 @@
 package io.matriarch.agent.decider;
 
-import io.matriarch.lease.DeciderProtocol;
-import io.matriarch.lease.DeciderView;
-import io.matriarch.lease.EtcdTransaction.Stored;
+
+import io.matriarch.etcd.decider.DeciderProtocol;
+import io.matriarch.etcd.decider.DeciderView;
+import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import io.matriarch.protocol.agent.AgentOrders;
-import io.matriarch.protocol.agent.AgentReport;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.MemberReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Lsn;

@@ -1,17 +1,18 @@
 package io.matriarch.agent.decider;
 
-import io.matriarch.cluster.AgentReactions;
-import io.matriarch.failover.Assessment.Need;
-import io.matriarch.failover.FailoverPolicy;
-import io.matriarch.failover.Observations;
-import io.matriarch.failover.Timings;
-import io.matriarch.lease.DeciderProtocol;
-import io.matriarch.lease.DeciderView;
-import io.matriarch.lease.EtcdCaller;
-import io.matriarch.lease.EtcdStep;
+
+import io.matriarch.core.cluster.AgentReactions;
+import io.matriarch.core.failover.Assessment.Need;
+import io.matriarch.core.failover.FailoverPolicy;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.etcd.decider.DeciderProtocol;
+import io.matriarch.etcd.decider.DeciderView;
+import io.matriarch.etcd.client.EtcdCaller;
+import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.MemberReport;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;

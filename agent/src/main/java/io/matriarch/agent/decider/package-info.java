@@ -1,7 +1,6 @@
 /**
- * Failover without an orchestrator: an agent acquires the decider key in etcd and runs the orchestrator's policy, and all agents exchange
- * reports and assignments with it through etcd. It has no policy of its own and does no I/O itself, so the simulator runs it unchanged. Open
- * {@link io.matriarch.agent.decider.DeciderLoop} first.
+ * Decides failovers through etcd while no orchestrator holds the decider key. It reaches the agent only through
+ * DeciderHost, so the simulator runs it unchanged. Start with DeciderLoop.
  */
 @NullMarked
 package io.matriarch.agent.decider;

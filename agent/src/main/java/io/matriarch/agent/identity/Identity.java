@@ -1,13 +1,14 @@
 package io.matriarch.agent.identity;
 
-import io.matriarch.lease.DeciderKeys;
-import io.matriarch.lease.DeciderProtocol;
-import io.matriarch.lease.LeaderKeys;
-import io.matriarch.lease.EtcdStep;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.Lifecycle;
+
+import io.matriarch.etcd.decider.DeciderKeys;
+import io.matriarch.etcd.decider.DeciderProtocol;
+import io.matriarch.etcd.lease.LeaderKeys;
+import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.List;
 import java.util.Optional;
 

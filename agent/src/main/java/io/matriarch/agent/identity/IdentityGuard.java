@@ -1,14 +1,15 @@
 package io.matriarch.agent.identity;
 
+
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.matriarch.agent.postgres.Waiting;
-import io.matriarch.lease.EtcdCaller;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.etcd.client.EtcdCaller;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-/** Whether this machine is the member that its files say. Open {@link io.matriarch.agent.identity.Identity} first. */
+/** Stops an agent whose machine is a copy of a member's, or whose member was removed. Start with Identity. */
 @NullMarked
 package io.matriarch.agent.identity;
 

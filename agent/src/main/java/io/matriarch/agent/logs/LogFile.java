@@ -1,7 +1,8 @@
 package io.matriarch.agent.logs;
 
-import io.matriarch.agent.postgres.DataLocation;
-import io.matriarch.agent.postgres.ServerLog;
+
+import io.matriarch.agent.directory.DataLocation;
+import io.matriarch.agent.postmaster.ServerLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

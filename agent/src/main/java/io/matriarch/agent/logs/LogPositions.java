@@ -1,7 +1,8 @@
 package io.matriarch.agent.logs;
 
+
 import io.matriarch.agent.logs.LogTail.Place;
-import io.matriarch.json.ProtocolJson;
+import io.matriarch.etcd.json.ProtocolJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,8 @@
 package io.matriarch.agent.logs;
 
-import io.matriarch.agent.postgres.internal.disk.LogCollector;
-import io.matriarch.runtime.Pause;
+
+import io.matriarch.agent.disk.LogCollector;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.logs;
 
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

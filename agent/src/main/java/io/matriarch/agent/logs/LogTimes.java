@@ -1,5 +1,6 @@
 package io.matriarch.agent.logs;
 
+
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;

@@ -1,6 +1,7 @@
 package io.matriarch.agent.logs;
 
-import io.matriarch.json.ProtocolJson;
+
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;

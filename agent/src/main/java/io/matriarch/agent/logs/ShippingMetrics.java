@@ -1,6 +1,7 @@
 package io.matriarch.agent.logs;
 
-import io.matriarch.agent.internal.MetricsText;
+
+import io.matriarch.agent.runtime.MetricsText;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,5 +1,6 @@
 package io.matriarch.agent.patroni;
 
+
 import io.matriarch.protocol.agent.RestRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,14 @@
 package io.matriarch.agent.patroni;
 
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.agent.PostgresReport.ServerRole;
+
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.internal.member.MemberNames;
+import io.matriarch.protocol.member.MemberNames;
 import java.util.Optional;
 
 /** Matriarch's states and roles in Patroni's vocabulary. */

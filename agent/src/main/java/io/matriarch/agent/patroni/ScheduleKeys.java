@@ -1,12 +1,13 @@
 package io.matriarch.agent.patroni;
 
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.cluster.RestRequests;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.PatroniApi;
-import io.matriarch.protocol.spec.Maintenance;
-import io.matriarch.protocol.spec.Schedule;
+import io.matriarch.core.cluster.RestRequests;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.PatroniApi;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.rollout.Schedule;
 import java.util.List;
 import java.util.Optional;
 

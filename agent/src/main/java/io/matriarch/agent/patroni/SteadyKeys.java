@@ -1,5 +1,6 @@
 package io.matriarch.agent.patroni;
 
+
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;

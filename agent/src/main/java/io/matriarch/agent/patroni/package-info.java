@@ -1,7 +1,6 @@
 /**
- * How an agent looks to programs that were written for Patroni: states and roles in its words, its keys in etcd.
- *
- * <p>Pure; the source is Patroni 4.1. Open {@link io.matriarch.agent.patroni.PatroniKeys} first.
+ * The cluster in Patroni's vocabulary, and its keys in etcd as Patroni writes them. It does no I/O. Start with
+ * PatroniKeys.
  */
 @NullMarked
 package io.matriarch.agent.patroni;

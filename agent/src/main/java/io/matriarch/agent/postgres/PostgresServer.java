@@ -1,11 +1,11 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.internal.WalStorage;
+
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.DriftReport;
-import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -13,8 +13,8 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.catalog.CatalogObject;
-import io.matriarch.protocol.spec.RecoveryProgress;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.backup.RecoveryProgress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -416,7 +416,7 @@ public interface PostgresServer extends AutoCloseable {
     /** The steps of a major upgrade. */
     UpgradeSteps upgrade();
 
-    /** Directories and programs of one server, below {@code <base>/<instance>} unless {@link DataLocation} says otherwise. */
+    /** Directories and programs of one server, below {@code <base>/<instance>} unless {@code DataLocation} says otherwise. */
     record Home(Path directory, Path data, Path sockets, Path logs, Path quarantine, List<String> binDirectories) {
 
         public Home {

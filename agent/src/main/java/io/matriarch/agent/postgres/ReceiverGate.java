@@ -1,7 +1,8 @@
 package io.matriarch.agent.postgres;
 
+
 import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.protocol.agent.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 
 /**

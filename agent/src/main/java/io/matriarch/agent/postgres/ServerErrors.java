@@ -1,6 +1,7 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.agent.PostgresReport;
+
+import io.matriarch.protocol.report.PostgresReport;
 
 /** Recognizes the failures that a server reports by their text. */
 public final class ServerErrors {

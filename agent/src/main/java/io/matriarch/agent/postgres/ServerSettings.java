@@ -1,12 +1,13 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.Withers;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.BackupSecrets;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.PasswordChange;
-import io.matriarch.protocol.agent.Secret;
-import io.matriarch.protocol.agent.TlsConfig;
+
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.backup.BackupSecrets;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.member.PasswordChange;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.member.TlsConfig;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;

@@ -1,6 +1,6 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postgres.internal.wal.Timelines;
+
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.util.ArrayList;

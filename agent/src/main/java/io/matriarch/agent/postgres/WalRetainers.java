@@ -1,7 +1,8 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.StandbyName;
+
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+
 /**
  * An HTTP response.
  *

@@ -1,19 +1,20 @@
 package io.matriarch.agent.rest;
 
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.patroni.ScheduleKeys;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.PostgresReport.Replay;
-import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
-import io.matriarch.protocol.agent.StandbyName;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.PostgresReport.Replay;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.internal.report.FrozenPrimary;
+import io.matriarch.protocol.report.FrozenPrimary;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.service.ServiceMembers;
+import io.matriarch.core.service.ServiceMembers;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;

@@ -1,7 +1,8 @@
 package io.matriarch.agent.rest;
 
+
 import com.sun.net.httpserver.Headers;
-import io.matriarch.service.ServiceMembers;
+import io.matriarch.core.service.ServiceMembers;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,7 +1,8 @@
 package io.matriarch.agent.rest;
 
+
 import io.matriarch.agent.tls.ServedCertificate;
-import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

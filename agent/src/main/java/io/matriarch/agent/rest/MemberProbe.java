@@ -1,12 +1,13 @@
 package io.matriarch.agent.rest;
 
-import io.matriarch.agent.sidecar.AgentCheck;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.HostProbe;
-import io.matriarch.protocol.agent.Member;
+import io.matriarch.agent.state.MemberProbeResult;
+
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.runtime.TcpProbe;
+import io.matriarch.etcd.runtime.TcpProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+
 import io.matriarch.protocol.id.NodeAddress;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.matriarch.agent.rest;
 
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
+
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.Units;
 import java.util.Collections;
 import java.util.Optional;
@@ -14,14 +15,14 @@ import java.util.TreeMap;
  * @param statuses HTTP statuses by {@link #key}
  * @param untilNanos when they expire
  */
-record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
+public record PreviousAnswers(SortedMap<String, Integer> statuses, long untilNanos) {
 
     /** In bytes. */
     static final long LAG = 1 << 20;
 
     static final PreviousAnswers NONE = new PreviousAnswers(new TreeMap<>(), 0);
 
-    PreviousAnswers {
+    public PreviousAnswers {
         statuses = new TreeMap<>(statuses);
     }
 

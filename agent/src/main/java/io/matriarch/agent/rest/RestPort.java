@@ -1,6 +1,7 @@
 package io.matriarch.agent.rest;
 
-import io.matriarch.runtime.Pause;
+
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

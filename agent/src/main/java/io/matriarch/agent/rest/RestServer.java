@@ -1,16 +1,17 @@
 package io.matriarch.agent.rest;
 
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.matriarch.agent.internal.RoutineThreads;
+import io.matriarch.agent.runtime.RoutineThreads;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
-import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.runtime.Pause;
-import io.matriarch.runtime.Ticker;
-import io.matriarch.service.ServiceMembers;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.core.service.ServiceMembers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -164,7 +165,7 @@ public final class RestServer implements AutoCloseable {
     }
 
     /** One that serves {@code previous} after {@link #bindAhead}. */
-    static RestServer unbound(PreviousAnswers previous, Https https, Ticker ticker) throws IOException {
+    public static RestServer unbound(PreviousAnswers previous, Https https, Ticker ticker) throws IOException {
         var rest = create(Optional.of(https).filter(Https::isServed));
         rest.previous = previous;
         rest.writes = _ -> WriteApi.STARTING;
@@ -174,7 +175,7 @@ public final class RestServer implements AutoCloseable {
     }
 
     /** Whether the port was free. */
-    boolean bindAhead(InetSocketAddress address) {
+    public boolean bindAhead(InetSocketAddress address) {
         try {
             bind(address);
         } catch (IOException taken) {

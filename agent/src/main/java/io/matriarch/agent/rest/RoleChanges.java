@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 

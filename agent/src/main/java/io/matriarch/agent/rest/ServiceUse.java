@@ -1,7 +1,8 @@
 package io.matriarch.agent.rest;
 
-import io.matriarch.runtime.Deadline;
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

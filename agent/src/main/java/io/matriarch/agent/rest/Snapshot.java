@@ -1,15 +1,16 @@
 package io.matriarch.agent.rest;
 
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.agent.patroni.PatroniWords;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.agent.PostgresReport.ServerRole;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.sync.SynchronousReads;
+import io.matriarch.protocol.leadership.SynchronousReads;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,18 +1,19 @@
 package io.matriarch.agent.rest;
 
+
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.HostNames;
-import io.matriarch.protocol.internal.member.MemberNames;
-import io.matriarch.protocol.internal.site.SitePair;
-import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.spec.HostNames;
+import io.matriarch.protocol.member.MemberNames;
+import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.ServerVersion;
+import io.matriarch.protocol.postgres.ServerVersion;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -1,7 +1,8 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.runtime.Deadline;
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /** Tells by a TCP handshake whether a former primary's host is reachable. The wait for a lost host can overlap the promotion. */
-final class FormerPrimaryProbe {
+public final class FormerPrimaryProbe {
 
     /** The host's kernel answers the handshake, so a slow server does not count as unreachable. */
     private static final int HANDSHAKE_MILLIS = 500;
@@ -29,35 +30,35 @@ final class FormerPrimaryProbe {
     private volatile Optional<Attempt> early = Optional.empty();
     private volatile List<InetSocketAddress> withoutAgent = List.of();
 
-    FormerPrimaryProbe(Ticker ticker) {
+    public FormerPrimaryProbe(Ticker ticker) {
         this.ticker = ticker;
     }
 
     /** Begins a handshake and returns at once. */
-    void start(InetSocketAddress address) {
+    public void start(InetSocketAddress address) {
         var reachable = CompletableFuture.supplyAsync(() -> answers(address), Thread::startVirtualThread);
         early = Optional.of(new Attempt(address, Deadline.in(VALID_FOR, ticker), reachable));
     }
 
     /** A host that answered the early handshake is asked again, since it may have been lost since. */
-    boolean isReachable(InetSocketAddress address) {
+    public boolean isReachable(InetSocketAddress address) {
         var recent = early.filter(attempt ->
                 attempt.address().equals(address) && !attempt.expiry().hasPassed());
         return (recent.isEmpty() || recent.get().reachable().join()) && answers(address);
     }
 
     /** @param servers those whose agents answer none of HAProxy's checks now */
-    void noteSilentAgents(List<InetSocketAddress> servers) {
+    public void noteSilentAgents(List<InetSocketAddress> servers) {
         withoutAgent = servers;
     }
 
     /** Without its agent, a former primary's pooler stays with a server that is frozen, or whose commits hang. */
-    boolean canFinishTransactions(InetSocketAddress address) {
+    public boolean canFinishTransactions(InetSocketAddress address) {
         return !withoutAgent.contains(address) && isReachable(address);
     }
 
     /** Two handshakes a moment apart, because Linux repeats a dropped SYN only after a second. */
-    static boolean isLost(InetSocketAddress address) {
+    public static boolean isLost(InetSocketAddress address) {
         var second = CompletableFuture.supplyAsync(
                 () -> {
                     LockSupport.parkNanos(SECOND_HANDSHAKE.toNanos());
@@ -67,7 +68,7 @@ final class FormerPrimaryProbe {
         return !answers(address) && !second.join();
     }
 
-    static boolean answers(InetSocketAddress address) {
+    public static boolean answers(InetSocketAddress address) {
         try (var socket = new Socket()) {
             socket.connect(address, HANDSHAKE_MILLIS);
             return true;

@@ -1,8 +1,9 @@
 package io.matriarch.agent.sidecar;
 
+
 import com.google.common.hash.Hashing;
 import java.util.regex.Pattern;
-import io.matriarch.protocol.Withers;
+import io.matriarch.protocol.value.Withers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -43,13 +44,13 @@ public record Sidecar(
         implements SidecarBuilder.With {
 
     /** The file whose lines, such as {@code NAME=value}, are variables of the program's environment. */
-    static final String ENVIRONMENT = "environment";
+    public static final String ENVIRONMENT = "environment";
 
     /**
      * The agent's own command for PgBouncer: PAUSE before any reload, without waiting for transactions. A pooler with
      * this command is not started, because it would start unpaused.
      */
-    static final String HOLD = "HOLD";
+    public static final String HOLD = "HOLD";
 
     private static final Pattern BIND = Pattern.compile("(?m)^ +bind (\\S+):(\\d+)");
 
@@ -127,16 +128,16 @@ public record Sidecar(
     }
 
     /** A digest of the configuration, which reveals none of its secrets. */
-    String fingerprint() {
+    public String fingerprint() {
         return digest(command.toString() + files);
     }
 
-    static String digest(String text) {
+    public static String digest(String text) {
         return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
     }
 
     /** Where it listens for TCP connections. */
-    List<InetSocketAddress> endpoints() {
+    public List<InetSocketAddress> endpoints() {
         var endpoints = new LinkedHashSet<>(haproxyBinds());
         probe.ifPresent(probed -> {
             var addresses = reload instanceof Reload.Console pooler
@@ -149,12 +150,12 @@ public record Sidecar(
         return List.copyOf(endpoints);
     }
 
-    Sidecar withoutOrders() {
+    public Sidecar withoutOrders() {
         return withOrders(List.of());
     }
 
     /** Variables of its environment. */
-    SortedMap<String, String> environment() {
+    public SortedMap<String, String> environment() {
         var variables = new TreeMap<String, String>();
         files.getOrDefault(ENVIRONMENT, "")
                 .lines()
@@ -164,7 +165,7 @@ public record Sidecar(
     }
 
     /** Whether nothing but its orders differs. */
-    boolean isConfiguredAs(Sidecar other) {
+    public boolean isConfiguredAs(Sidecar other) {
         return command.equals(other.command) && files.equals(other.files);
     }
 

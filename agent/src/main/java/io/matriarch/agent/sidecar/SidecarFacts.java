@@ -1,9 +1,9 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.sidecar.internal.failover.PrimaryChange;
-import io.matriarch.protocol.agent.AgentConfig;
+
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.Optional;
 
 /**

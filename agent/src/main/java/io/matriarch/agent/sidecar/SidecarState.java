@@ -1,6 +1,7 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.protocol.Withers;
+
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param problem the message of its health condition
  */
 @Withers
+public 
 record SidecarState(
         Optional<Sidecar> taken,
         Optional<Sidecar> refused,
@@ -29,9 +31,9 @@ record SidecarState(
         implements SidecarStateBuilder.With {
 
     /** Between two steps while something is wrong or pending. */
-    static final Duration RETRY = Duration.ofSeconds(1);
+    public static final Duration RETRY = Duration.ofSeconds(1);
 
-    static final Duration BETWEEN_PROBES = Duration.ofSeconds(3);
+    public static final Duration BETWEEN_PROBES = Duration.ofSeconds(3);
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     private static final int MOST_DOUBLINGS = 5;
@@ -42,10 +44,10 @@ record SidecarState(
     private static final int MOST_SILENCES = 3;
 
     /** A restart ends every connection, and a process that is only slow recovers without one. */
-    static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+    public static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
     /** What to do about a sidecar. */
-    enum Move {
+    public enum Move {
         NOTHING,
         START,
         /** Send the wanted orders. */
@@ -56,12 +58,12 @@ record SidecarState(
         STOP
     }
 
-    static SidecarState begun(long nowNanos) {
+    public static SidecarState begun(long nowNanos) {
         return new SidecarState(Optional.empty(), Optional.empty(), 0, nowNanos, nowNanos, 0, nowNanos, Optional.empty());
     }
 
     /** The next thing to do, given what is wanted and whether its process lives. */
-    Move next(Optional<Sidecar> wanted, boolean alive, long nowNanos) {
+    public Move next(Optional<Sidecar> wanted, boolean alive, long nowNanos) {
         if (wanted.isEmpty()) {
             return alive ? Move.STOP : Move.NOTHING;
         }
@@ -85,27 +87,27 @@ record SidecarState(
     }
 
     /** In every round while something is wrong. */
-    boolean isProbeDue(long sinceProbeNanos) {
+    public boolean isProbeDue(long sinceProbeNanos) {
         return silences > 0 || problem.isPresent() || sinceProbeNanos >= BETWEEN_PROBES.toNanos();
     }
 
     /** Whether only a probe, an exit or a new desired state can lead to a move. */
-    boolean isSettled(Optional<Sidecar> wanted) {
+    public boolean isSettled(Optional<Sidecar> wanted) {
         return taken.equals(wanted) && silences == 0 && problem.isEmpty();
     }
 
     /** The latest moment at which probes were due. It is the same for all sidecars, so they wake the agent once. */
-    static long probeTime(long nowNanos) {
+    public static long probeTime(long nowNanos) {
         return nowNanos - Math.floorMod(nowNanos, BETWEEN_PROBES.toNanos());
     }
 
     /** It runs with this configuration, after a start or an adoption. */
-    SidecarState running(Sidecar sidecar, long nowNanos) {
+    public SidecarState running(Sidecar sidecar, long nowNanos) {
         return with().taken(Optional.of(sidecar)).refused(Optional.empty()).sinceNanos(nowNanos).silences(0).build();
     }
 
     /** It has loaded another configuration, or got other orders. */
-    SidecarState reloaded(Sidecar sidecar) {
+    public SidecarState reloaded(Sidecar sidecar) {
         return with().taken(Optional.of(sidecar))
                 .refused(Optional.empty())
                 .problem(Optional.empty())
@@ -113,12 +115,12 @@ record SidecarState(
     }
 
     /** Its check has rejected this configuration; a running process keeps the previous one. */
-    SidecarState refusing(Sidecar sidecar, String why, long nowNanos) {
+    public SidecarState refusing(Sidecar sidecar, String why, long nowNanos) {
         return without(sidecar, "%s rejects its configuration: %s".formatted(sidecar, why), nowNanos);
     }
 
     /** The reload has failed, for example because a port is in use, and it keeps the previous configuration. */
-    SidecarState notReloaded(Sidecar sidecar, String why, long nowNanos) {
+    public SidecarState notReloaded(Sidecar sidecar, String why, long nowNanos) {
         return without(sidecar, "%s keeps its previous configuration: %s".formatted(sidecar, why), nowNanos);
     }
 
@@ -127,12 +129,12 @@ record SidecarState(
     }
 
     /** That is reported until the next process answers. */
-    SidecarState reporting(String why) {
+    public SidecarState reporting(String why) {
         return withProblem(Optional.of(why));
     }
 
     /** It could not be started, or has exited. */
-    SidecarState failed(String why, long nowNanos) {
+    public SidecarState failed(String why, long nowNanos) {
         return new SidecarState(
                 Optional.empty(),
                 refused,
@@ -145,14 +147,14 @@ record SidecarState(
     }
 
     /** It was stopped. A stop for its silence counts as a failure. */
-    SidecarState stopped(long nowNanos) {
+    public SidecarState stopped(long nowNanos) {
         return silences >= MOST_SILENCES
                 ? failed(problem.orElse("no response"), nowNanos)
                 : with().taken(Optional.empty()).silences(0).build();
     }
 
     /** It has answered a probe, or has none. A rejected configuration is reported only while it is still wanted. */
-    SidecarState healthy(Optional<Sidecar> wanted, long nowNanos) {
+    public SidecarState healthy(Optional<Sidecar> wanted, long nowNanos) {
         var refusal =
                 refused.filter(sidecar -> wanted.filter(sidecar::isConfiguredAs).isPresent());
         var forgiven = refusal.isEmpty() && nowNanos - sinceNanos > STABLE_AFTER.toNanos();
@@ -160,7 +162,7 @@ record SidecarState(
     }
 
     /** It has not answered. The first time is not reported, because a new process may not listen yet. */
-    SidecarState silent(Sidecar sidecar, long nowNanos) {
+    public SidecarState silent(Sidecar sidecar, long nowNanos) {
         var since = silences == 0 ? nowNanos : silentSinceNanos;
         return with().silences(Math.min(
                         silences + 1, nowNanos - since < LONGEST_SILENCE.toNanos() ? MOST_SILENCES - 1 : MOST_SILENCES))
@@ -170,7 +172,7 @@ record SidecarState(
     }
 
     /** Its port is closed. A process that is slow to start would be no faster after a restart. */
-    SidecarState notListening(Sidecar sidecar, long nowNanos) {
+    public SidecarState notListening(Sidecar sidecar, long nowNanos) {
         return nowNanos - sinceNanos < START_TIMEOUT.toNanos() ? this : silent(sidecar, nowNanos);
     }
 

@@ -1,9 +1,10 @@
 package io.matriarch.agent.tls;
 
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.runtime.Deadline;
-import io.matriarch.runtime.Pause;
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.tls;
 
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,9 +1,10 @@
 package io.matriarch.agent.tls;
 
-import io.matriarch.pem.internal.PrivateKeys;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.Secret;
-import io.matriarch.protocol.agent.TlsConfig.Certificate;
+
+import io.matriarch.etcd.pem.PrivateKeys;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.member.TlsConfig.Certificate;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.tls;
 
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

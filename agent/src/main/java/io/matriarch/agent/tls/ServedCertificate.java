@@ -1,5 +1,6 @@
 package io.matriarch.agent.tls;
 
+
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,7 +1,4 @@
-/**
- * The agent's own use of TLS: HTTPS on its REST port ({@link io.matriarch.agent.tls.HttpsListener}), and the certificates that the programs
- * of its instance serve ({@link io.matriarch.agent.tls.CertificateWatch}). It issues nothing and knows nothing of HTTP.
- */
+/** HTTPS on the REST port, and the check of the certificates that the instance's ports serve. Start with Https. */
 @NullMarked
 package io.matriarch.agent.tls;
 

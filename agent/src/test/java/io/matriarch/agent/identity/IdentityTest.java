@@ -1,14 +1,15 @@
 package io.matriarch.agent.identity;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.failover.Timings;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.Secret;
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.event.InstanceAdded;
-import io.matriarch.protocol.event.InstanceRemoved;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;

@@ -1,5 +1,6 @@
 package io.matriarch.agent.logs;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;

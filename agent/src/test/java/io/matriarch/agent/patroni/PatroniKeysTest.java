@@ -1,5 +1,6 @@
 package io.matriarch.agent.patroni;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -1,19 +1,17 @@
 package io.matriarch.agent.postgres;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.WalStorage;
-import io.matriarch.agent.postgres.internal.discard.DiscardRule;
-import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.DiscardedWal;
-import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.DiscardableWal;
-import io.matriarch.protocol.internal.discard.LastLeader;
+import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.wal.RecordedHistory;
+import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.wal.LastLeader;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -1,18 +1,17 @@
 package io.matriarch.agent.postgres;
 
-import static io.matriarch.agent.postgres.LocalServers.assertDone;
+import io.matriarch.agent.server.LocalServers;
+
+import static io.matriarch.agent.server.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.WalStorage;
-import io.matriarch.agent.postgres.internal.discard.DiscardRule;
-import io.matriarch.agent.postgres.internal.discard.DiscardedWalParameter;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.DiscardedWal;
-import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.discard.DiscardableWal;
+import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.wal.RecordedHistory;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.testing.Eventually;
+import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;

@@ -1,13 +1,15 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.server.LocalServers;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.server.ServerFiles;
-import io.matriarch.protocol.internal.backup.ArchiveHealth;
-import io.matriarch.protocol.internal.job.JobOrders;
-import io.matriarch.protocol.internal.job.SideJob;
-import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.testing.Eventually;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.job.JobOrders;
+import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -1,28 +1,30 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.server.Backrest;
+import io.matriarch.agent.server.LocalServers;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.internal.IntegrityWork;
-import io.matriarch.agent.postgres.internal.server.ServerFiles;
-import io.matriarch.protocol.agent.ArchiveReport;
-import io.matriarch.protocol.agent.BackupSecrets;
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.backup.BackupSecrets;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.IntegrityReport;
-import io.matriarch.protocol.internal.job.JobOrders;
-import io.matriarch.protocol.internal.job.JobResult;
-import io.matriarch.protocol.internal.job.JobStatus;
-import io.matriarch.protocol.internal.job.SideJob;
-import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.BackupType;
-import io.matriarch.protocol.spec.BundleSpec;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.job.JobOrders;
+import io.matriarch.protocol.job.JobResult;
+import io.matriarch.protocol.job.JobStatus;
+import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.BundleSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.DrillSpec;
-import io.matriarch.protocol.spec.SidecarSettings;
-import io.matriarch.runtime.Ticker;
-import io.matriarch.testing.Eventually;
+import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -60,8 +62,8 @@ public final class JobFixture implements AutoCloseable {
             new BackupSecrets(Optional.empty(), Optional.of(new Secret("right-key"))));
     public final LocalServers.Animal primary = herd.member(1);
     public final Backrest backups = new Backrest(primary.home(), LocalServers.account(), Ticker.system());
-    final IntegrityWork work = backups.integrity().orElseThrow();
-    volatile IntegrityReport report = IntegrityReport.NONE;
+    public final IntegrityWork work = backups.integrity().orElseThrow();
+    public volatile IntegrityReport report = IntegrityReport.NONE;
     private int jobs;
 
     public JobFixture() {
@@ -77,7 +79,7 @@ public final class JobFixture implements AutoCloseable {
         return backups.take(primary.settings(), type, _ -> {});
     }
 
-    ArchiveReport look() {
+    public ArchiveReport look() {
         return backups.inspect(primary.settings(), true);
     }
 

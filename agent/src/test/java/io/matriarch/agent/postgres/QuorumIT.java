@@ -1,16 +1,20 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.system.FencingIT;
+import io.matriarch.agent.system.Waiting;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.internal.server.ServerProcesses;
-import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.agent.system.ServerProcesses;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.testing.Eventually;
+import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
@@ -313,7 +317,7 @@ class QuorumIT {
         try (var herd = following(2, FIRST)) {
             var processes = new ServerProcesses(
                     herd.member(2).home().data(),
-                    new Waiting(io.matriarch.runtime.Ticker.system(), io.matriarch.runtime.Pause.real()));
+                    new Waiting(io.matriarch.core.time.Ticker.system(), io.matriarch.etcd.runtime.Pause.real()));
             for (var process : processes.all()) {
                 FencingIT.signal(process.pid(), "STOP");
             }

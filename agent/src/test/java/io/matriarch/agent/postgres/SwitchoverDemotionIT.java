@@ -1,10 +1,13 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.system.ShutdownIT;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.testing.Eventually;
+import io.matriarch.core.testing.Eventually;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;

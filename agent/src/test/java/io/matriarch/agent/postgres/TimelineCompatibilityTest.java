@@ -1,5 +1,6 @@
 package io.matriarch.agent.postgres;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;

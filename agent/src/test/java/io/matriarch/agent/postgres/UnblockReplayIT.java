@@ -1,14 +1,17 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.system.Waiting;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.internal.drain.DrainWorker;
-import io.matriarch.failover.Timings;
-import io.matriarch.protocol.agent.AgentConfig;
+import io.matriarch.agent.drain.DrainWorker;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.drain.DrainOrder;
-import io.matriarch.runtime.Ticker;
-import io.matriarch.testing.Eventually;
+import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.core.testing.Eventually;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,15 @@
 package io.matriarch.agent.postgres;
 
-import static io.matriarch.agent.postgres.LocalServers.assertDone;
+import io.matriarch.agent.server.LocalServers;
+
+import static io.matriarch.agent.server.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.matriarch.agent.postgres.internal.server.ControlBytes;
-import io.matriarch.agent.postgres.internal.server.ControlFile;
-import io.matriarch.protocol.agent.BackupSecrets;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
+import io.matriarch.agent.directory.ControlBytes;
+import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.protocol.backup.BackupSecrets;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -16,7 +18,7 @@ import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
-import io.matriarch.testing.Eventually;
+import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +35,7 @@ public final class UpgradingServers implements AutoCloseable {
     public static final int TO = 18;
     private static final OperationId UPGRADE = new OperationId("op");
 
-    final LocalServers herd;
+    public final LocalServers herd;
     public final LocalServers.Animal primary;
     public final LocalServers.Animal standby;
     public final List<String> trusted = new ArrayList<>();
@@ -74,7 +76,7 @@ public final class UpgradingServers implements AutoCloseable {
         herd.join(2, 1);
     }
 
-    StepResult run(LocalServers.Animal member, UpgradeStep step) {
+    public StepResult run(LocalServers.Animal member, UpgradeStep step) {
         var order = new UpgradeMessage.Order(
                 UPGRADE, new Epoch(1), step, from, TO, upgraded, Optional.of(new UpgradeConsent(trusted, false)));
         var result = member.server()
@@ -124,7 +126,7 @@ public final class UpgradingServers implements AutoCloseable {
         herd.awaitStreaming(2, 1);
     }
 
-    static ControlFile control(LocalServers.Animal member) throws IOException {
+    public static ControlFile control(LocalServers.Animal member) throws IOException {
         return ControlBytes.read(member.home().data().resolve("global/pg_control"))
                 .orElseThrow();
     }

@@ -1,19 +1,21 @@
 package io.matriarch.agent.postgres;
 
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.server.LocalServers;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.matriarch.agent.postgres.LocalServers.Animal;
+import io.matriarch.agent.server.LocalServers.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.agent.postgres.internal.server.ProgramRunner;
-import io.matriarch.agent.postgres.internal.server.Quoting;
-import io.matriarch.agent.postgres.internal.server.ServerFiles;
-import io.matriarch.agent.postgres.internal.slot.SlotCopies;
-import io.matriarch.agent.postgres.internal.slot.SlotLedger;
-import io.matriarch.protocol.agent.SlotReport;
+import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.slot.SlotCopies;
+import io.matriarch.agent.slot.SlotLedger;
+import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.runtime.Ticker;
-import io.matriarch.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,32 +1,32 @@
 package io.matriarch.agent.rest;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.matriarch.agent.NoHttps;
+import io.matriarch.agent.rules.NoHttps;
 import io.matriarch.agent.patroni.PatroniKeys;
-import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.ServedCertificate;
-import io.matriarch.failover.Timings;
-import io.matriarch.protocol.agent.AgentConfig;
-import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.agent.PostgresReport.Replay;
-import io.matriarch.protocol.agent.PostgresReport.ServerRole;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
-import io.matriarch.protocol.agent.PostgresReport.Upstream;
-import io.matriarch.protocol.agent.Secret;
-import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.Replay;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.report.PostgresReport.Upstream;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.report.FrozenPrimary;
+import io.matriarch.protocol.report.FrozenPrimary;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class AnswersTest {
+public class AnswersTest {
 
     private static final InstanceId SELF = InstanceId.parse("pg-test-1");
     private static final NodeAddress ADDRESS = new NodeAddress("10.10.10.11");
@@ -76,7 +76,7 @@ class AnswersTest {
     }
 
     /** etcd does not answer, and PostgreSQL's start time is unknown. */
-    static final Lookups NOBODY = lookups(new TreeMap<>(), Optional.empty());
+    public static final Lookups NOBODY = lookups(new TreeMap<>(), Optional.empty());
 
     private static Lookups lookups(SortedMap<String, String> keys, Optional<Instant> startedAt) {
         return new Lookups() {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.rest;
 
+
 import static io.matriarch.agent.rest.AnswersTest.NOBODY;
 import static io.matriarch.agent.rest.AnswersTest.NOW;
 import static io.matriarch.agent.rest.AnswersTest.leader;
@@ -7,9 +8,8 @@ import static io.matriarch.agent.rest.AnswersTest.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
-import io.matriarch.agent.NoHttps;
-import io.matriarch.agent.tls.Https;
-import io.matriarch.runtime.Ticker;
+import io.matriarch.agent.rules.NoHttps;
+import io.matriarch.core.time.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -1,8 +1,10 @@
 package io.matriarch.agent.rest;
 
+import io.matriarch.agent.state.MemberProbeResult;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.rest.MemberProbeResult;
+import io.matriarch.agent.state.MemberProbeResult;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
 import org.junit.jupiter.api.Test;

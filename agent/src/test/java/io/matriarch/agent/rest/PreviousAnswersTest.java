@@ -1,16 +1,16 @@
 package io.matriarch.agent.rest;
 
+
 import static io.matriarch.agent.rest.AnswersTest.server;
 import static io.matriarch.agent.rest.AnswersTest.snapshot;
-import static io.matriarch.protocol.agent.PostgresReport.ServerRole.PRIMARY;
-import static io.matriarch.protocol.agent.PostgresReport.ServerRole.STANDBY;
-import static io.matriarch.protocol.agent.PostgresReport.ServerState.RUNNING;
-import static io.matriarch.protocol.agent.PostgresReport.ServerState.STOPPING;
-import static io.matriarch.protocol.agent.PostgresReport.ServerState.UNKNOWN;
+import static io.matriarch.protocol.report.PostgresReport.ServerRole.PRIMARY;
+import static io.matriarch.protocol.report.PostgresReport.ServerRole.STANDBY;
+import static io.matriarch.protocol.report.PostgresReport.ServerState.RUNNING;
+import static io.matriarch.protocol.report.PostgresReport.ServerState.STOPPING;
+import static io.matriarch.protocol.report.PostgresReport.ServerState.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.NoHttps;
-import io.matriarch.agent.tls.Https;
+import io.matriarch.agent.rules.NoHttps;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;

@@ -1,5 +1,7 @@
 package io.matriarch.agent.sidecar;
 
+import io.matriarch.agent.supervisor.LosableHost;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.audit;
 
+
 import java.io.IOException;
 import java.io.OutputStream;
 

@@ -1,7 +1,8 @@
 package io.matriarch.persistence.audit;
 
+
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.matriarch.persistence.audit;
 
-import io.matriarch.persistence.journal.JournalException;
+
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.journal.Transactions;
 import io.matriarch.persistence.serialization.JournalCodec;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
-/** Reads the tables of akka-persistence-jdbc. Every method may throw {@link JournalException}. */
+/** Reads the tables of akka-persistence-jdbc. Every method may throw {@code JournalException}. */
 public final class JdbcEventLog implements EventLog {
 
     /** Events that are held in memory at once while states are folded. */

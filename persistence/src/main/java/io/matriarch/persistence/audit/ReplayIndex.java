@@ -1,5 +1,6 @@
 package io.matriarch.persistence.audit;
 
+
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.ArrayList;

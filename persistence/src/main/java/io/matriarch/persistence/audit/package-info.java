@@ -1,8 +1,4 @@
-/**
- * Reading a cluster's events without starting an actor: the log, the state as of then, and whether replay holds.
- *
- * <p>Open {@link io.matriarch.persistence.audit.EventLog} first.
- */
+/** Reads the journal without Akka: replay, verification and the audit log's hash chain. Start with EventLog. */
 @NullMarked
 package io.matriarch.persistence.audit;
 

@@ -1,6 +1,6 @@
 package io.matriarch.persistence.backup;
 
-import io.matriarch.persistence.journal.JournalException;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** A backup on disk. Every method may throw {@link JournalException}, whose message names the file. */
+/** A backup on disk. Every method may throw {@code JournalException}, whose message names the file. */
 public record BackupFile(Path path) {
 
     /** The source of a backup: a database, or an orchestrator's response. */

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.backup;
 
+
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

@@ -1,12 +1,12 @@
 package io.matriarch.persistence.backup;
 
+
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.audit.UnreadableEventException;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.persistence.journal.Transactions;
 import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.backup;
 
+
 import io.matriarch.persistence.journal.JournalException;
 import java.io.IOException;
 import java.nio.channels.Channels;

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.backup;
 
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

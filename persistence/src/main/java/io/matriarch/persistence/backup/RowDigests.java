@@ -1,5 +1,6 @@
 package io.matriarch.persistence.backup;
 
+
 import io.matriarch.persistence.secret.SecretTable;
 import java.io.DataOutputStream;
 import java.io.IOException;

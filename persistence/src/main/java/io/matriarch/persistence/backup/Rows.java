@@ -1,5 +1,6 @@
 package io.matriarch.persistence.backup;
 
+
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;

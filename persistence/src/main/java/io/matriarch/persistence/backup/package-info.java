@@ -1,7 +1,4 @@
-/**
- * Copies a whole journal database to a file, from a file, or to another database, row by row and without Akka. Open {@link
- * io.matriarch.persistence.backup.JournalCopy} first; the file format is in {@code BackupFormat}.
- */
+/** Backs up, restores and migrates the journal. Start with JournalCopy. */
 @NullMarked
 package io.matriarch.persistence.backup;
 

@@ -1,7 +1,8 @@
 package io.matriarch.persistence.evolution;
 
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 import java.util.function.UnaryOperator;
 
 /**

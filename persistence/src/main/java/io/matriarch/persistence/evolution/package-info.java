@@ -1,9 +1,4 @@
-/**
- * How what was written by an older version is read by this one: JSON is led from manifest to manifest until it is current.
- *
- * <p>Knows trees and manifests, not events, Akka or databases. Open {@link io.matriarch.persistence.evolution.SchemaEvolution}
- * first.
- */
+/** Converts events of older releases to their current form. Start with SchemaEvolution. */
 @NullMarked
 package io.matriarch.persistence.evolution;
 

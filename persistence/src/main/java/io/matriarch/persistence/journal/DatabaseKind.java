@@ -1,5 +1,6 @@
 package io.matriarch.persistence.journal;
 
+
 /** The databases that can hold a journal. */
 enum DatabaseKind {
     /** A file of this machine, open in one process. */

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.journal;
 
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.matriarch.persistence.journal;
 
-import io.matriarch.persistence.journal.internal.IndexedJournalDao;
+
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

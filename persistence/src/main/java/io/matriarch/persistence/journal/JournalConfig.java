@@ -1,7 +1,8 @@
 package io.matriarch.persistence.journal;
 
-import io.matriarch.protocol.Require;
-import io.matriarch.protocol.agent.Secret;
+
+import io.matriarch.protocol.value.Require;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.journal;
 
+
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.journal;
 
+
 import akka.actor.setup.Setup;
 import akka.persistence.jdbc.db.SlickDatabase;
 

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.journal;
 
+
 import java.nio.file.Path;
 
 /**

@@ -1,8 +1,4 @@
-/**
- * The database of the journal: where it is, what must hold before it is used, and Akka's way to it.
- *
- * <p>Knows nothing of what lies in it. Open {@link io.matriarch.persistence.journal.JournalDatabase} first.
- */
+/** The journal's database on H2 or PostgreSQL, and its connection to Akka Persistence. Start with JournalDatabase. */
 @NullMarked
 package io.matriarch.persistence.journal;
 

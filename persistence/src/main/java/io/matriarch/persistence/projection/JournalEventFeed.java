@@ -1,5 +1,6 @@
 package io.matriarch.persistence.projection;
 
+
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
@@ -12,7 +13,7 @@ import akka.stream.javadsl.Source;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.journal.SharedDatabase;
-import io.matriarch.persistence.journal.internal.IndexedJournalDao;
+import io.matriarch.persistence.journal.IndexedJournalDao;
 import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.projection;
 
+
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;

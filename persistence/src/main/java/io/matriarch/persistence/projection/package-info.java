@@ -1,8 +1,4 @@
-/**
- * Events for whoever follows them: their tags, and a cluster's events as a stream that does not end.
- *
- * <p>Open {@link io.matriarch.persistence.projection.EventFeed} first.
- */
+/** Feeds of events for streams and webhooks. Start with EventFeed. */
 @NullMarked
 package io.matriarch.persistence.projection;
 

@@ -1,6 +1,7 @@
 package io.matriarch.persistence.secret;
 
-import io.matriarch.protocol.agent.Secret;
+
+import io.matriarch.protocol.postgres.Secret;
 import java.util.function.Supplier;
 
 /** Secrets that belong to no cluster, such as the key of the built-in CA. Calls block; not for actors. */

@@ -1,7 +1,8 @@
 package io.matriarch.persistence.secret;
 
+
 import io.matriarch.persistence.journal.Transactions;
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import java.security.SecureRandom;
 import java.sql.Connection;

@@ -1,7 +1,8 @@
 package io.matriarch.persistence.secret;
 
+
 import io.matriarch.persistence.journal.IdempotencyKeys;
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;

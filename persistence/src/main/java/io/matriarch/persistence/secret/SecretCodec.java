@@ -1,9 +1,10 @@
 package io.matriarch.persistence.secret;
 
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.postgres.Secret;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;

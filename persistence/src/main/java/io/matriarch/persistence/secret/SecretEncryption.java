@@ -1,5 +1,6 @@
 package io.matriarch.persistence.secret;
 
+
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;

@@ -1,6 +1,7 @@
 package io.matriarch.persistence.secret;
 
-import io.matriarch.protocol.agent.Secret;
+
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,4 @@
-/**
- * Passwords: beside the journal in the same database, and never in it.
- *
- * <p>Open {@link io.matriarch.persistence.secret.SecretStore} first.
- */
+/** Encrypted secrets in a table beside the journal. No secret is ever part of an event. Start with SecretStore. */
 @NullMarked
 package io.matriarch.persistence.secret;
 

@@ -1,9 +1,10 @@
 package io.matriarch.persistence.serialization;
 
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 
 /**

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.serialization;
 
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,7 +9,7 @@ import io.matriarch.persistence.evolution.SchemaEvolution;
 import io.matriarch.persistence.evolution.SchemaEvolution.Versioned;
 import io.matriarch.persistence.evolution.Upcaster;
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,8 @@
 package io.matriarch.persistence.serialization;
 
+
 import akka.serialization.SerializerWithStringManifest;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.io.NotSerializableException;
 

@@ -1,9 +1,4 @@
-/**
- * Events and snapshots as bytes: JSON under manifests that we own.
- *
- * <p>Only {@code JournalSerializer} knows Akka; the audit reads the same bytes through {@code JournalCodec}. Open
- * {@link io.matriarch.persistence.serialization.EventManifests} first.
- */
+/** Events and snapshots as stored bytes. Golden files pin the format. Start with JournalCodec. */
 @NullMarked
 package io.matriarch.persistence.serialization;
 

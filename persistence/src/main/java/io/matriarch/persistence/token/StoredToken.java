@@ -1,5 +1,6 @@
 package io.matriarch.persistence.token;
 
+
 import io.matriarch.protocol.access.Caller;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.token;
 
+
 import io.matriarch.protocol.access.Attribution;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-/** The API's named tokens in the journal's database. Only hashes come here, never a token. Open {@code TokenStore} first. */
+/** The hashes of API tokens. Start with TokenStore. */
 @NullMarked
 package io.matriarch.persistence.token;
 

@@ -1,11 +1,12 @@
 package io.matriarch.persistence.audit;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.audit.EventLog.StateAt;
 import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
-import io.matriarch.protocol.event.ClusterPaused;
-import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.ArrayList;

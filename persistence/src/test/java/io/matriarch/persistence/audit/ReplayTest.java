@@ -1,14 +1,15 @@
 package io.matriarch.persistence.audit;
 
-import static io.matriarch.persistence.SampleEvents.CLUSTER;
+
+import static io.matriarch.persistence.testing.SampleEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.matriarch.persistence.SampleEvents;
+import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.persistence.audit.EventLog.Entry;
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.event.ClusterPaused;
-import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

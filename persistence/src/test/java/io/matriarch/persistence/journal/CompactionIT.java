@@ -1,8 +1,9 @@
 package io.matriarch.persistence.journal;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

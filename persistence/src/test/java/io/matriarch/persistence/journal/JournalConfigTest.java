@@ -1,9 +1,10 @@
 package io.matriarch.persistence.journal;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

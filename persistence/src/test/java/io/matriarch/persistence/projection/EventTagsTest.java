@@ -1,10 +1,11 @@
 package io.matriarch.persistence.projection;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.persistence.SampleEvents;
-import io.matriarch.protocol.event.ClusterPaused;
-import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.persistence.testing.SampleEvents;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import org.junit.jupiter.api.Test;
 
 class EventTagsTest {

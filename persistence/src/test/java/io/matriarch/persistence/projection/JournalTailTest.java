@@ -1,5 +1,6 @@
 package io.matriarch.persistence.projection;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.journal.JournalConfig;
@@ -9,7 +10,7 @@ import io.matriarch.persistence.journal.Transactions;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;
 import io.matriarch.persistence.serialization.JournalSerializer;
-import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,12 @@
 package io.matriarch.persistence.serialization;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.persistence.SampleEvents;
+import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.ClusterResumed;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import java.io.NotSerializableException;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;

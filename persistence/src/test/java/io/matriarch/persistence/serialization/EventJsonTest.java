@@ -1,16 +1,17 @@
 package io.matriarch.persistence.serialization;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.matriarch.persistence.SampleEvents;
-import io.matriarch.protocol.event.ClusterPaused;
+import io.matriarch.persistence.testing.SampleEvents;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.BackupSpec;
-import io.matriarch.protocol.spec.BundleSpec;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BundleSpec;
 import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.spec.S3Spec;
+import io.matriarch.protocol.backup.S3Spec;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

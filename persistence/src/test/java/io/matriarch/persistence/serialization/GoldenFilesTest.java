@@ -1,9 +1,10 @@
 package io.matriarch.persistence.serialization;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.persistence.SampleEvents;
+import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.io.IOException;
 import java.io.NotSerializableException;

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.access;
 
-import io.matriarch.protocol.internal.schema.Schema;
+
+import io.matriarch.protocol.value.Schema;
 import java.util.Locale;
 import java.util.stream.Stream;
 

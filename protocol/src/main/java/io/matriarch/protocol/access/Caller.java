@@ -1,5 +1,6 @@
 package io.matriarch.protocol.access;
 
+
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
 

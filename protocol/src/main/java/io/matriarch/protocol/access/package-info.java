@@ -1,4 +1,7 @@
-/** Who calls the API, and what the caller may do. Knows nothing of HTTP or of how tokens are stored. Open {@code Caller} first. */
+/**
+ * Who calls the API, with which role, and how a command is attributed to its caller. No decision about a cluster
+ * depends on it. Start with Caller.
+ */
 @NullMarked
 package io.matriarch.protocol.access;
 

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.agent;
 
+
 import io.matriarch.protocol.id.InstanceId;
 import java.util.Collections;
 import java.util.List;

@@ -1,11 +1,12 @@
 package io.matriarch.protocol.agent;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.matriarch.protocol.Withers;
-import io.matriarch.protocol.cluster.SharedWal;
-import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -13,10 +14,10 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.RecordedHistory;
-import io.matriarch.protocol.internal.site.SiteRecord;
-import io.matriarch.protocol.internal.sync.DeadlineWaiver;
-import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.wal.RecordedHistory;
+import io.matriarch.protocol.site.SiteRecord;
+import io.matriarch.protocol.state.DeadlineWaiver;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.Optional;
 
 /**
@@ -196,7 +197,7 @@ public sealed interface Assignment {
             return wasCounted && !quorum ? with(Optional.of(true), relay, source, shared, handover, unlessBack) : this;
         }
 
-        /** The epoch that its name carries ({@link StandbyName}); empty where it streams under its plain one. */
+        /** The epoch that its name carries ({@code StandbyName}); empty where it streams under its plain one. */
         public Optional<Epoch> nameEpoch() {
             return quorum || counted.orElse(false) ? Optional.of(epoch) : Optional.empty();
         }
@@ -258,7 +259,7 @@ public sealed interface Assignment {
 
     /**
      * Persist the epoch, receive no more WAL from any primary, and wait for the next assignment. The received WAL
-     * stays, and a stopped server stays stopped. Confirmed by {@link AgentReport#pledged}.
+     * stays, and a stopped server stays stopped. Confirmed by {@code AgentReport.pledged}.
      */
     record Detach(Epoch epoch) implements Assignment {}
 

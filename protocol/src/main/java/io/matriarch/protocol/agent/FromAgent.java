@@ -1,12 +1,15 @@
 package io.matriarch.protocol.agent;
 
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.report.AgentReport;
+
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.backup.BackupCatalog;
-import io.matriarch.protocol.internal.drain.Reconnection;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 
@@ -45,7 +48,7 @@ public sealed interface FromAgent {
     record Rejected(Optional<OperationId> operation, String reason) implements FromAgent {}
 
     /**
-     * A client of the REST port asks for something; answered by {@link ToAgent.Replied}. Sent only with a {@link PatroniApi}, which
+     * A client of the REST port asks for something; answered by {@link ToAgent.Replied}. Sent only with a {@code PatroniApi}, which
      * orchestrators of earlier releases never issue.
      *
      * @param client its IP address

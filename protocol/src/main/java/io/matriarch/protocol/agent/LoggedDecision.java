@@ -1,6 +1,7 @@
 package io.matriarch.protocol.agent;
 
-import io.matriarch.protocol.cluster.LeadershipChange;
+
+import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;

@@ -1,5 +1,7 @@
 package io.matriarch.protocol.agent;
 
+import io.matriarch.protocol.report.AgentReport;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,10 +1,11 @@
 package io.matriarch.protocol.agent;
 
+
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.rollout.Maintenance;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.agent;
 
+
 /**
  * What the first agent on an adopted server needs before an orchestrator is connected to it: {@code adopted/takeover.json}.
  *

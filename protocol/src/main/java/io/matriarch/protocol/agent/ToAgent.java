@@ -1,21 +1,22 @@
 package io.matriarch.protocol.agent;
 
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.FailsafeRequest;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.catalog.CatalogObject;
-import io.matriarch.protocol.internal.catalog.CatalogOrder;
-import io.matriarch.protocol.internal.drain.DrainOrder;
-import io.matriarch.protocol.internal.job.JobOrders;
-import io.matriarch.protocol.internal.job.RestoreQuery;
-import io.matriarch.protocol.internal.report.ReportDeltas;
-import io.matriarch.protocol.internal.slot.ConsumerFinding;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.RestoreSpec;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.protocol.job.JobOrders;
+import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.report.ConsumerFinding;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.List;
 import java.util.Optional;
@@ -141,7 +142,7 @@ public sealed interface ToAgent {
     /**
      * Carry out the open generation of the catalog. Only the primary is told, and it does not store the order.
      *
-     * @param declared the {@link ClusterSettings#databaseObjectsDigest} of the settings that it is for
+     * @param declared the {@code ClusterSettings.databaseObjectsDigest} of the settings that it is for
      */
     record ChangeCatalog(CatalogOrder order, String declared) implements ToAgent {}
 
@@ -168,7 +169,7 @@ public sealed interface ToAgent {
     /** Have PgBouncer renew its server connections; answered by {@link FromAgent.Reconnected}. */
     record Reconnect(long question) implements ToAgent {}
 
-    /** Sent only to an agent whose reports have {@link AgentReport#clients}. */
+    /** Sent only to an agent whose reports have {@code AgentReport.clients}. */
     record Drain(DrainOrder order) implements ToAgent {}
 
     /** The checks, drills and branches from now on. Repeated while there are any. */

@@ -1,8 +1,6 @@
 /**
- * What orchestrator and agent say to each other over the control channel: one JSON document a line, either way.
- *
- * <p>The channel runs inside SSH and ends at a socket that only the node's database user can open, so secrets may pass.
- * Nothing here is ever persisted in the journal. Open {@link io.matriarch.protocol.agent.ToAgent} first.
+ * The messages between an agent and the orchestrator, or an agent that decides in its place. An agent of the previous
+ * release has to be able to read them. Start with ToAgent and Assignment.
  */
 @NullMarked
 package io.matriarch.protocol.agent;

@@ -1,16 +1,17 @@
 package io.matriarch.protocol.command;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.host.HostRequest;
-import io.matriarch.protocol.internal.job.SideJob;
-import io.matriarch.protocol.internal.site.SiteRequest;
-import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.host.HostRequest;
+import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.spec.Maintenance;
-import io.matriarch.protocol.spec.RestoreSpec;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.command;
 
+
 import java.util.List;
 import java.util.Optional;
 

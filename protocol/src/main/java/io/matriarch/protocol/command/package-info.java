@@ -1,8 +1,4 @@
-/**
- * What people ask of a cluster, and why it may be refused.
- *
- * <p>May not know who asks or how. Open {@link io.matriarch.protocol.command.ClusterCommand} first.
- */
+/** What an operator can ask of a cluster, and why it may be refused. Core decides. Start with ClusterCommand. */
 @NullMarked
 package io.matriarch.protocol.command;
 

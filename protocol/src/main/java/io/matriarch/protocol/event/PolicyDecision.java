@@ -1,5 +1,6 @@
 package io.matriarch.protocol.event;
 
+
 import io.matriarch.protocol.evidence.DecisionInputs;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,8 +1,6 @@
 /**
- * What happened to a cluster: persisted facts, in the past tense, each under a manifest that we own.
- *
- * <p>An event that was ever shipped stays readable for ever, so constructors here check nothing but structure. Open
- * {@link io.matriarch.protocol.event.ClusterEvent} first.
+ * The events of a cluster's journal, which form one sealed type. Their names and components are stored and never
+ * change, and they do not know the cluster state. Start with ClusterEvent.
  */
 @NullMarked
 package io.matriarch.protocol.event;

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.evidence;
 
-import io.matriarch.protocol.Withers;
+
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;

@@ -1,18 +1,19 @@
 package io.matriarch.protocol.evidence;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.Withers;
-import io.matriarch.protocol.cluster.InstanceState;
-import io.matriarch.protocol.cluster.Leadership;
-import io.matriarch.protocol.cluster.LeadershipChange;
-import io.matriarch.protocol.cluster.MajorUpgrade;
-import io.matriarch.protocol.cluster.StandbySet;
-import io.matriarch.protocol.cluster.Suspicion;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.internal.discard.DiscardableWal;
-import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.time.Duration;
 import java.util.List;

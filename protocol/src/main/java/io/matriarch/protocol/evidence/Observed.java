@@ -1,18 +1,19 @@
 package io.matriarch.protocol.evidence;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.HostProbe;
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.agent.SlotReport;
-import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.SlotReport;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.StorageReport;
-import io.matriarch.protocol.internal.WalPosition;
+import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.wal.WalPosition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.evidence;
 
+
 import java.time.Duration;
 
 /** How long one phase of a change of primary took. */

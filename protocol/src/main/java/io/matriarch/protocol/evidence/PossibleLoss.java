@@ -1,5 +1,6 @@
 package io.matriarch.protocol.evidence;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 

@@ -1,7 +1,6 @@
 /**
- * What a decision quotes: facts that were seen, candidates with their verdicts, and how long each phase took.
- *
- * <p>Values for the journal: once written they are read for ever. Open {@link io.matriarch.protocol.evidence.Evidence} first.
+ * What a decision about the primary was based on, as events record it for explain and replay. Start with Evidence and
+ * DecisionInputs.
  */
 @NullMarked
 package io.matriarch.protocol.evidence;

@@ -1,10 +1,11 @@
 package io.matriarch.protocol.id;
 
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.matriarch.protocol.Require;
-import io.matriarch.protocol.internal.schema.Matches;
-import io.matriarch.protocol.internal.schema.Schema;
+import io.matriarch.protocol.value.Require;
+import io.matriarch.protocol.value.Matches;
+import io.matriarch.protocol.value.Schema;
 import java.util.regex.Pattern;
 
 /**

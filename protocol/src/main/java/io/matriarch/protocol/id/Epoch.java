@@ -1,8 +1,9 @@
 package io.matriarch.protocol.id;
 
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 
 /**
  * The number of a primary's term. Each promotion takes the next one, and messages of a lower one are refused.

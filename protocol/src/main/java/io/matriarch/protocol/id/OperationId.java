@@ -1,8 +1,9 @@
 package io.matriarch.protocol.id;
 
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 
 /**
  * Identifies one operation, such as a failover, a switchover or a restart. Agents remember which they have done.

@@ -1,8 +1,9 @@
 package io.matriarch.protocol.id;
 
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,8 +1,4 @@
-/**
- * Identities and the small numbers of PostgreSQL, each a type of its own that checks the naming rules.
- *
- * <p>Values only: they may not know what a cluster is made of. Start with {@link io.matriarch.protocol.id.InstanceId}.
- */
+/** Names and numbers with a type of their own, each of which validates itself. Start with InstanceId and Epoch. */
 @NullMarked
 package io.matriarch.protocol.id;
 

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.spec;
 
-import io.matriarch.protocol.Require;
+
+import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.NodeAddress;
 import java.math.BigInteger;
 import java.net.InetAddress;

@@ -1,13 +1,18 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.postgres.DatabaseSpec;
+import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.TuningSpec;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.Require;
-import io.matriarch.protocol.Withers;
+import io.matriarch.protocol.value.Require;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.internal.clock.OnClockCorrection;
-import io.matriarch.protocol.internal.defaults.DefaultParameters;
+import io.matriarch.protocol.value.OnClockCorrection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

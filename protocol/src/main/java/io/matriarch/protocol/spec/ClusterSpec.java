@@ -1,10 +1,10 @@
 package io.matriarch.protocol.spec;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.catalog.CatalogFindings;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,14 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.postgres.DefaultPrivilege;
+import io.matriarch.protocol.postgres.PendingDrop;
+import io.matriarch.protocol.postgres.TuningSpec;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.Withers;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.RoleName;
 import java.time.Instant;
 import java.util.List;

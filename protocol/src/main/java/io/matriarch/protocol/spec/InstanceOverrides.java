@@ -1,5 +1,9 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.postgres.AccessRule;
+import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.Collections;

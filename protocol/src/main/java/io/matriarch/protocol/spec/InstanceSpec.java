@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.Optional;

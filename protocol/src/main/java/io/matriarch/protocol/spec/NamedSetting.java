@@ -1,10 +1,11 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.postgres.SslMode;
+
 import static io.matriarch.protocol.spec.SettingParsers.between;
 import static io.matriarch.protocol.spec.SettingParsers.flag;
 import static io.matriarch.protocol.spec.SettingParsers.matching;
 
-import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.spec;
 
-import io.matriarch.protocol.internal.defaults.DefaultParameters;
+import io.matriarch.protocol.postgres.TuningSpec;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;

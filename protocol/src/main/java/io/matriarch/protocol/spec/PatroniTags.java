@@ -1,7 +1,8 @@
 package io.matriarch.protocol.spec;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.Withers;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
 import java.util.Collections;

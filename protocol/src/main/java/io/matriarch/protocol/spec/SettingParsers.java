@@ -1,5 +1,7 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.sidecar.HostLine;
+
 import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;

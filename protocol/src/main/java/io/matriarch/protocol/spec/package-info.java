@@ -1,7 +1,6 @@
 /**
- * What people declare: a cluster with its settings, instances, roles and databases, free of anything observed.
- *
- * <p>May not know events, state or agents. Open {@link io.matriarch.protocol.spec.ClusterSpec} first.
+ * A cluster as its inventory declares it: its settings and its instances. It knows nothing of what has happened to the
+ * cluster. Start with ClusterSpec and ClusterSettings.
  */
 @NullMarked
 package io.matriarch.protocol.spec;

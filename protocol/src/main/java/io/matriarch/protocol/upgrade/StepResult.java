@@ -1,8 +1,7 @@
 package io.matriarch.protocol.upgrade;
 
+
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.internal.condition.DataMismatch;
-import io.matriarch.protocol.internal.condition.LegacyEventTexts;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.upgrade;
 
+
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.upgrade;
 
+
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 

@@ -1,7 +1,6 @@
 /**
- * The vocabulary of a major upgrade: its phases, the steps that agents run, and the messages about them.
- *
- * <p>Values only: they may not know what a cluster is made of. Start with {@link io.matriarch.protocol.upgrade.UpgradePhase}.
+ * A major upgrade: its plan, phases and steps, and the messages about it. Core decides the order of the steps. Start
+ * with MajorUpgrade.
  */
 @NullMarked
 package io.matriarch.protocol.upgrade;

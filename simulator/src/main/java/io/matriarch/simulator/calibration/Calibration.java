@@ -1,6 +1,7 @@
 package io.matriarch.simulator.calibration;
 
-import io.matriarch.protocol.Withers;
+
+import io.matriarch.protocol.value.Withers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,12 @@
 package io.matriarch.simulator.calibration;
 
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.calibration;
 
-import io.matriarch.protocol.Require;
+
+import io.matriarch.protocol.value.Require;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.random.RandomGenerator;

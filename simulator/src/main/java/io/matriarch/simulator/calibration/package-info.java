@@ -1,8 +1,4 @@
-/**
- * How long things take in the virtual world, measured on real servers. Data only.
- *
- * <p>Open {@link io.matriarch.simulator.calibration.Calibration} first.
- */
+/** How long operations take in the simulation, as measured on real servers. Data only. Open Calibration first. */
 @NullMarked
 package io.matriarch.simulator.calibration;
 

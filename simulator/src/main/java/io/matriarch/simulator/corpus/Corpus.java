@@ -1,13 +1,10 @@
 package io.matriarch.simulator.corpus;
 
+
 import io.matriarch.simulator.fault.PlanError;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.trial.TrialResult;
-import io.matriarch.simulator.trial.TrialRunner;
-import io.matriarch.simulator.trial.TrialSettings;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

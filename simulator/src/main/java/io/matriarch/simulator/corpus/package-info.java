@@ -1,8 +1,4 @@
-/**
- * Plans that once showed something, kept for ever: every seed that ever failed, made small, and failures that others are known for.
- *
- * <p>Open {@link io.matriarch.simulator.corpus.Corpus} first; the plans lie beside it as JSON.
- */
+/** The regression plans that ship with the simulator. Start with Corpus. */
 @NullMarked
 package io.matriarch.simulator.corpus;
 

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.determinism;
 
+
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.HexFormat;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.determinism;
 
+
 import java.util.Optional;
 
 /**

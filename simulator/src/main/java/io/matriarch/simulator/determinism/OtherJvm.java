@@ -1,5 +1,6 @@
 package io.matriarch.simulator.determinism;
 
+
 import java.io.IOException;
 import java.util.List;
 

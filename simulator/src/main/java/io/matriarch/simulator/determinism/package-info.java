@@ -1,9 +1,4 @@
-/**
- * Whether a seed means the same in every JVM: trials are run here and in another process, and the digests of their histories
- * compared to the word.
- *
- * <p>Open {@link io.matriarch.simulator.determinism.DeterminismCheck} first.
- */
+/** Checks that a seed gives the same trace in a second JVM. Start with DeterminismCheck. */
 @NullMarked
 package io.matriarch.simulator.determinism;
 

@@ -1,11 +1,11 @@
 package io.matriarch.simulator.fault;
 
-import static io.matriarch.simulator.fault.internal.OperatorCommand.APPLY;
-import static io.matriarch.simulator.fault.internal.OperatorCommand.APPLY_AGAIN;
-import static io.matriarch.simulator.fault.internal.OperatorCommand.APPLY_EARLIER;
-import static io.matriarch.simulator.fault.internal.OperatorCommand.APPLY_UPSTREAM;
 
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+import static io.matriarch.simulator.fault.OperatorCommand.APPLY;
+import static io.matriarch.simulator.fault.OperatorCommand.APPLY_AGAIN;
+import static io.matriarch.simulator.fault.OperatorCommand.APPLY_EARLIER;
+import static io.matriarch.simulator.fault.OperatorCommand.APPLY_UPSTREAM;
+
 import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;

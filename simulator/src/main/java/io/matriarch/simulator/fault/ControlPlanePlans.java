@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;

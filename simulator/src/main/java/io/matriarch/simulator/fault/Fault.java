@@ -1,7 +1,7 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.protocol.Require;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+
+import io.matriarch.protocol.value.Require;
 
 /**
  * One fault. Those marked "Lasts" end after {@link PlannedFault#lasts}; the others are instantaneous. {@link FaultKind}

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 /** The component that a fault affects. */
 public enum FaultArea {
     POSTGRES("PostgreSQL: crashes, hangs, disk and replication faults"),

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;

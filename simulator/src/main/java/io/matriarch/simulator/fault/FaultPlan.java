@@ -1,8 +1,7 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.protocol.Require;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
-import io.matriarch.simulator.fault.internal.SyncLayout;
+
+import io.matriarch.protocol.value.Require;
 import java.util.Comparator;
 import java.util.List;
 

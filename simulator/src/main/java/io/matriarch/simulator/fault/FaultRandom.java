@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

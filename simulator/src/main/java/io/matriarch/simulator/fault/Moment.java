@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 /**
  * One reason why a plan is invalid.
  *

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.fault;
 
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.CrossZoneSync;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
-import io.matriarch.simulator.fault.internal.SyncLayout;
-import io.matriarch.text.SpellingSuggestion;
+import io.matriarch.core.text.SpellingSuggestion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

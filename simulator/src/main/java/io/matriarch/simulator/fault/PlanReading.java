@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import java.util.List;
 
 /** The result of reading a plan. */

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.fault;
 
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
 import java.util.Locale;
 
 /** A plan as a tree of JSON. */

@@ -1,9 +1,9 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.protocol.Require;
-import io.matriarch.simulator.fault.internal.SyncLayout;
+
+import io.matriarch.protocol.value.Require;
 import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.text.SpellingSuggestion;
+import io.matriarch.core.text.SpellingSuggestion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import io.matriarch.simulator.fault.Profile.Durability;
 import io.matriarch.simulator.fault.Profile.Style;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.protocol.Require;
+
+import io.matriarch.protocol.value.Require;
 
 /**
  * The load on a simulated cluster.

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.protocol.Require;
+
+import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.InstanceSpec;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.simulator.time.RandomSource;
 import java.util.List;

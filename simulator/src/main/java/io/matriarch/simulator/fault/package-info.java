@@ -1,9 +1,6 @@
 /**
- * What can go wrong, as data: a plan says what happens to whom, when, and for how long. It is drawn from a profile, or written down
- * as JSON, read, changed by hand and run again. Knows nothing of how the world does it.
- *
- * <p>Open {@link io.matriarch.simulator.fault.Fault} first, then {@link io.matriarch.simulator.fault.Profile} and
- * {@link io.matriarch.simulator.fault.PlanFile}.
+ * Faults as data: a plan says which fault hits which target, when, and for how long. Plans are drawn from a profile or
+ * read from JSON, and know nothing of how a fault is injected. Open Fault first, then Profile and PlanFile.
  */
 @NullMarked
 package io.matriarch.simulator.fault;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.history;
 
+
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 

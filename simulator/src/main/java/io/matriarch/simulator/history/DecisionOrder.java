@@ -1,6 +1,7 @@
 package io.matriarch.simulator.history;
 
-import io.matriarch.protocol.event.AgentDecisionsImported;
+
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 
 /**
  * Shows a listener each event once, when it became durable: one of an agent when etcd committed it, and not again when an orchestrator copies

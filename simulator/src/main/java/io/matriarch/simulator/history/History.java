@@ -1,5 +1,6 @@
 package io.matriarch.simulator.history;
 
+
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;

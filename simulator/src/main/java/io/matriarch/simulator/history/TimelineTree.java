@@ -1,5 +1,6 @@
 package io.matriarch.simulator.history;
 
+
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;

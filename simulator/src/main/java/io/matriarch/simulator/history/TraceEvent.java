@@ -1,16 +1,17 @@
 package io.matriarch.simulator.history;
 
-import io.matriarch.agent.PersistedState;
-import io.matriarch.agent.ServerWork;
-import io.matriarch.agent.WorkResult;
-import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.FailsafeRequest;
+
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
+import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.LeadershipChange;
-import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;

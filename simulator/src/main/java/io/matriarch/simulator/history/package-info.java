@@ -1,8 +1,6 @@
 /**
- * What happened in a trial, in order, as facts that nobody inside the simulation can bend: invariants, figures and stories are
- * made of them.
- *
- * <p>Open {@link io.matriarch.simulator.history.Happening} first.
+ * The events of a trial as an observer of the whole simulation sees them, and the faults and timelines derived from
+ * them. It knows no checker. Start with TraceEvent.
  */
 @NullMarked
 package io.matriarch.simulator.history;

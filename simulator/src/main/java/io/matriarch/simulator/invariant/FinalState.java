@@ -1,6 +1,7 @@
 package io.matriarch.simulator.invariant;
 
-import io.matriarch.cluster.ClusterView;
+
+import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant;
 
+
 /**
  * An invariant did not hold.
  *

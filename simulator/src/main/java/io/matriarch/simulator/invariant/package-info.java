@@ -1,8 +1,6 @@
 /**
- * The invariants, the list of their checkers, and the checkers that a cluster recovers and does what it is told. The other checkers are below
- * {@code internal}, by subject.
- *
- * <p>Open {@link Invariant} first, then {@link Checkers}.
+ * The invariants, their exemptions, and the observed state that all checkers share. It knows no single checker. Start
+ * with Invariant, then Checker.
  */
 @NullMarked
 package io.matriarch.simulator.invariant;

@@ -1,8 +1,9 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.LocalEtcd;
-import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Programs;
+
+import io.matriarch.simulator.installation.LocalEtcd;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.Programs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,16 +1,17 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.Account;
-import io.matriarch.installation.OrchestratorApi;
-import io.matriarch.installation.ChildProcesses;
-import io.matriarch.installation.LocalEtcd;
-import io.matriarch.installation.LocalHost;
-import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.Programs;
-import io.matriarch.installation.Sshd;
-import io.matriarch.installation.RealTime;
-import io.matriarch.installation.WorkDirectory;
+
+import io.matriarch.simulator.installation.Account;
+import io.matriarch.simulator.installation.OrchestratorApi;
+import io.matriarch.simulator.installation.ChildProcesses;
+import io.matriarch.simulator.installation.LocalEtcd;
+import io.matriarch.simulator.installation.LocalHost;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.OrchestratorProcess;
+import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.installation.Sshd;
+import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;

@@ -1,8 +1,9 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.LocalEtcd;
-import io.matriarch.installation.LocalHost;
-import io.matriarch.installation.WorkDirectory;
+
+import io.matriarch.simulator.installation.LocalEtcd;
+import io.matriarch.simulator.installation.LocalHost;
+import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
@@ -11,11 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** What a user would write: the inventory of the cluster, and the orchestrator's configuration. */
-final class LabFiles {
+public final class LabFiles {
 
-    static final ClusterName CLUSTER = new ClusterName("pg-live");
-    static final int SSH = 2222;
-    static final int HTTP = 7400;
+    public static final ClusterName CLUSTER = new ClusterName("pg-live");
+    public static final int SSH = 2222;
+    public static final int HTTP = 7400;
     static final int AKKA = 25520;
 
     /** The clients' user, its password and its database. */
@@ -68,7 +69,7 @@ final class LabFiles {
      * @param user the operating system user of the nodes' processes
      * @param javaHome the agents' Java; empty to let them search for one
      */
-    static String configuration(
+    public static String configuration(
             LabNetwork net, WorkDirectory workDirectory, String user, List<LocalEtcd.Member> etcd, String javaHome, String token) {
         return """
                 matriarch {

@@ -1,12 +1,13 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.Account;
-import io.matriarch.installation.LocalHost;
-import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.NodeProcesses;
-import io.matriarch.installation.Programs;
-import io.matriarch.installation.Sshd;
-import io.matriarch.installation.WorkDirectory;
+
+import io.matriarch.simulator.installation.Account;
+import io.matriarch.simulator.installation.LocalHost;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.NodeProcesses;
+import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.installation.Sshd;
+import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

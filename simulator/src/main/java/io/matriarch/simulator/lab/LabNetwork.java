@@ -1,6 +1,7 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.protocol.Require;
+
+import io.matriarch.protocol.value.Require;
 
 /**
  * The names and addresses of a lab's hosts, which let several labs run side by side.
@@ -33,7 +34,7 @@ public record LabNetwork(String prefix, String range) {
     }
 
     /** The namespace of the bridge. */
-    String switchName() {
+    public String switchName() {
         return prefix + "-sw";
     }
 
@@ -46,15 +47,15 @@ public record LabNetwork(String prefix, String range) {
         return range + ".1";
     }
 
-    String etcd(int number) {
+    public String etcd(int number) {
         return prefix + "-etcd" + number;
     }
 
-    String addressOfEtcd(int number) {
+    public String addressOfEtcd(int number) {
         return "%s.%d".formatted(range, FIRST_ETCD - 1 + number);
     }
 
-    String orchestrator() {
+    public String orchestrator() {
         return prefix + "-ctl";
     }
 
@@ -62,11 +63,11 @@ public record LabNetwork(String prefix, String range) {
         return "%s.%d".formatted(range, ORCHESTRATOR);
     }
 
-    String node(int number) {
+    public String node(int number) {
         return prefix + "-n" + number;
     }
 
-    String addressOfNode(int number) {
+    public String addressOfNode(int number) {
         return "%s.%d".formatted(range, NODES + number);
     }
 }

@@ -1,7 +1,8 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Programs;
+
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.Programs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,8 +1,9 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.agent.postgres.internal.server.Signal;
-import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.Programs;
+
+import io.matriarch.agent.system.Signal;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.Programs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * Hosts as network namespaces, each linked to one bridge, as is this machine. They share files and the process table,
  * so a host's processes are found by their namespace.
  */
-final class Namespaces implements AutoCloseable {
+public final class Namespaces implements AutoCloseable {
 
     private static final Path LOCKS = Path.of("/run");
     private static final int BITS = 24;
@@ -35,7 +36,7 @@ final class Namespaces implements AutoCloseable {
      *
      * @throws InstallationFailure if another lab of that name is running on this machine
      */
-    static Namespaces claim(LabNetwork net) {
+    public static Namespaces claim(LabNetwork net) {
         var file = LOCKS.resolve("matriarch-lab-%s.lock".formatted(net.prefix()));
         try {
             var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -68,7 +69,7 @@ final class Namespaces implements AutoCloseable {
     }
 
     /** Adds a host and links it to the bridge. */
-    void add(String name, String address) {
+    public void add(String name, String address) {
         ip("netns", "add", name);
         ip("-n", name, "link", "set", "lo", "up");
         ip("-n", net.switchName(), "link", "add", cable(name), "type", "veth", "peer", "name", "eth0", "netns", name);
@@ -78,7 +79,7 @@ final class Namespaces implements AutoCloseable {
     }
 
     /** The prefix that runs a command on that host, where {@code /etc/netns/NAME} overrides files in {@code /etc}. */
-    static List<String> inside(String name) {
+    public static List<String> inside(String name) {
         return List.of("ip", "netns", "exec", name);
     }
 
@@ -92,7 +93,7 @@ final class Namespaces implements AutoCloseable {
     }
 
     /** Adds or removes an iptables rule on the host. */
-    static void filter(String name, boolean add, List<String> rule) {
+    public static void filter(String name, boolean add, List<String> rule) {
         var command = new ArrayList<>(inside(name));
         command.addAll(List.of("iptables", "-w", add ? "-A" : "-D"));
         command.addAll(rule);
@@ -100,7 +101,7 @@ final class Namespaces implements AutoCloseable {
     }
 
     /** Every process on that host. */
-    static List<Long> processes(String name) {
+    public static List<Long> processes(String name) {
         return Programs.output(List.of("ip", "netns", "pids", name))
                 .lines()
                 .map(String::strip)
@@ -110,7 +111,7 @@ final class Namespaces implements AutoCloseable {
     }
 
     /** Kills every process on that host, including those that start meanwhile. */
-    static void killAll(String name) {
+    public static void killAll(String name) {
         for (var round = 0; round < ROUNDS; round++) {
             var all = processes(name);
             if (all.isEmpty()) {

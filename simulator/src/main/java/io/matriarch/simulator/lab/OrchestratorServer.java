@@ -1,10 +1,11 @@
 package io.matriarch.simulator.lab;
 
-import io.matriarch.installation.OrchestratorApi;
-import io.matriarch.installation.ChildProcesses;
-import io.matriarch.installation.OrchestratorProcess;
-import io.matriarch.installation.RealTime;
-import io.matriarch.installation.WorkDirectory;
+
+import io.matriarch.simulator.installation.OrchestratorApi;
+import io.matriarch.simulator.installation.ChildProcesses;
+import io.matriarch.simulator.installation.OrchestratorProcess;
+import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.WorkDirectory;
 import java.nio.file.Path;
 
 /** The orchestrator's process on its host. */
@@ -16,7 +17,7 @@ public final class OrchestratorServer {
     private final OrchestratorApi api;
     private final RealTime time;
 
-    OrchestratorServer(String namespace, ChildProcesses children, WorkDirectory workDirectory, OrchestratorApi api, RealTime time) {
+    public OrchestratorServer(String namespace, ChildProcesses children, WorkDirectory workDirectory, OrchestratorApi api, RealTime time) {
         this.namespace = namespace;
         this.children = children;
         this.workDirectory = workDirectory;

@@ -1,9 +1,6 @@
 /**
- * A laboratory of real hosts on this one machine: network namespaces on a switch of their own, each with a disk of its own, a real
- * sshd, real PostgreSQL and agents; a real etcd of three members, and an orchestrator; and the ways to break each of them.
- *
- * <p>Knows nothing of plans, trials or invariants: that is {@code live}. Needs root. Open {@link io.matriarch.simulator.lab.Lab}
- * first.
+ * A real cluster in network namespaces on this machine, with a disk for each host and the means to break each part. It
+ * needs root, and knows nothing of plans, trials or invariants. Open Lab first.
  */
 @NullMarked
 package io.matriarch.simulator.lab;

@@ -1,9 +1,10 @@
 package io.matriarch.simulator.live;
 
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.http.wire.EventBody;
-import io.matriarch.installation.OrchestratorApi;
-import io.matriarch.installation.InstallationFailure;
+import io.matriarch.orchestrator.wire.EventBody;
+import io.matriarch.simulator.installation.OrchestratorApi;
+import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import java.util.ArrayList;

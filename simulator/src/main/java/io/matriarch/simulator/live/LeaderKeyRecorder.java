@@ -1,8 +1,9 @@
 package io.matriarch.simulator.live;
 
-import io.matriarch.lease.EtcdChoice;
-import io.matriarch.lease.EtcdLeaderWatch;
-import io.matriarch.lease.LeaderWatch.LeaderKey;
+
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.watch.EtcdLeaderWatch;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.lab.Lab;
 import java.util.List;

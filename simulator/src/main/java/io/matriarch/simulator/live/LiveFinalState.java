@@ -1,7 +1,8 @@
 package io.matriarch.simulator.live;
 
-import io.matriarch.cluster.ClusterView;
-import io.matriarch.protocol.cluster.ClusterState;
+
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.live;
 
-import io.matriarch.installation.InstallationFailure;
+
+import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;

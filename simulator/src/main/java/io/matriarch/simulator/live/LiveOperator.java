@@ -1,7 +1,8 @@
 package io.matriarch.simulator.live;
 
-import io.matriarch.installation.OrchestratorApi;
-import io.matriarch.installation.InstallationFailure;
+
+import io.matriarch.simulator.installation.OrchestratorApi;
+import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.live;
 
+
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.List;
 

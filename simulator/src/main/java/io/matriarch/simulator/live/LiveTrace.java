@@ -1,6 +1,7 @@
 package io.matriarch.simulator.live;
 
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.ArrayList;
 import java.util.Comparator;

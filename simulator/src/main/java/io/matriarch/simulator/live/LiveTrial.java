@@ -1,15 +1,16 @@
 package io.matriarch.simulator.live;
 
+
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.RealTime.Moment;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.RealTime.Moment;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.invariant.Checkers;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.lab.Lab;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.live;
 
+
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;

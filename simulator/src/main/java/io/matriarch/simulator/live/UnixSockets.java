@@ -1,5 +1,6 @@
 package io.matriarch.simulator.live;
 
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.live;
 
+
 import io.matriarch.simulator.lab.LabHost;
 import java.util.List;
 

@@ -1,7 +1,8 @@
 package io.matriarch.simulator.live;
 
+
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;

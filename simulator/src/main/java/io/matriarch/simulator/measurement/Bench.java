@@ -1,7 +1,8 @@
 package io.matriarch.simulator.measurement;
 
-import io.matriarch.runtime.Pause;
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +19,7 @@ import java.util.stream.IntStream;
  * @param directory for all files, on the disk to be measured; owned by PostgreSQL's user
  * @param rounds how often slow operations are repeated
  */
-record Bench(Path directory, int rounds, Ticker ticker, Pause pause) {
+public record Bench(Path directory, int rounds, Ticker ticker, Pause pause) {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(2);

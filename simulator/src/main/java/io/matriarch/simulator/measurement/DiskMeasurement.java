@@ -1,7 +1,8 @@
 package io.matriarch.simulator.measurement;
 
-import io.matriarch.agent.AgentFiles;
-import io.matriarch.agent.PersistedState;
+
+import io.matriarch.agent.process.AgentFiles;
+import io.matriarch.agent.state.PersistedState;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.protocol.id.InstanceId;
@@ -10,7 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /** Measures writes of the agent's state file and of an embedded journal. */
-final class DiskMeasurement {
+public final class DiskMeasurement {
 
     private static final int EACH_ROUND = 25;
     private static final int EVENT_BYTES = 500;
@@ -22,12 +23,12 @@ final class DiskMeasurement {
     private final Bench bench;
     private final Samples samples;
 
-    DiskMeasurement(Bench bench, Samples samples) {
+    public DiskMeasurement(Bench bench, Samples samples) {
         this.bench = bench;
         this.samples = samples;
     }
 
-    void run() {
+    public void run() {
         try {
             writeAgentState();
             writeEvents();

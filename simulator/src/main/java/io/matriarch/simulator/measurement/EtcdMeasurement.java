@@ -1,17 +1,18 @@
 package io.matriarch.simulator.measurement;
 
-import io.matriarch.lease.EtcdLeaderLease;
-import io.matriarch.lease.LeaderLease.Acquisition;
-import io.matriarch.lease.LeaderLease.LeaseHandle;
-import io.matriarch.lease.LeaderLease.Release;
-import io.matriarch.lease.LeaderLease.Renewal;
+
+import io.matriarch.etcd.lease.EtcdLeaderLease;
+import io.matriarch.etcd.lease.LeaderLease.Acquisition;
+import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
+import io.matriarch.etcd.lease.LeaderLease.Release;
+import io.matriarch.etcd.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
 import java.util.List;
 
 /** Measures acquiring, renewing and releasing the leader key in a real etcd. */
-final class EtcdMeasurement {
+public final class EtcdMeasurement {
 
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -23,12 +24,12 @@ final class EtcdMeasurement {
     private final Bench bench;
     private final Samples samples;
 
-    EtcdMeasurement(Bench bench, Samples samples) {
+    public EtcdMeasurement(Bench bench, Samples samples) {
         this.bench = bench;
         this.samples = samples;
     }
 
-    void run(List<String> endpoints) {
+    public void run(List<String> endpoints) {
         var self = InstanceId.parse("calibration-1");
         try (var lease = new EtcdLeaderLease(endpoints, "/matriarch-calibration/", self, bench.ticker())) {
             take(lease, 1); // connects

@@ -1,7 +1,8 @@
 package io.matriarch.simulator.measurement;
 
+
 /** A measurement cannot be taken on this machine. The message is for users. */
-final class MeasurementFailure extends RuntimeException {
+public final class MeasurementFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 

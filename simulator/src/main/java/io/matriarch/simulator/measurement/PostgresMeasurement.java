@@ -1,5 +1,6 @@
 package io.matriarch.simulator.measurement;
 
+
 import io.matriarch.simulator.measurement.PostgresServers.Server;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -10,7 +11,7 @@ import java.util.function.Consumer;
  * Measures restart, crash, failover and rewind on two servers that take turns as primary, clones on a third, and initdb
  * on a fourth.
  */
-final class PostgresMeasurement {
+public final class PostgresMeasurement {
 
     private static final int COMMITS = 200;
     private static final int HEALTH_CHECKS = 30;
@@ -20,13 +21,13 @@ final class PostgresMeasurement {
     private final Samples samples;
     private final Consumer<String> progress;
 
-    PostgresMeasurement(Bench bench, Samples samples, Consumer<String> progress) {
+    public PostgresMeasurement(Bench bench, Samples samples, Consumer<String> progress) {
         this.bench = bench;
         this.samples = samples;
         this.progress = progress;
     }
 
-    void run() {
+    public void run() {
         try (var servers = new PostgresServers(bench, 4)) {
             var leader = servers.get(0);
             var standby = servers.get(1);

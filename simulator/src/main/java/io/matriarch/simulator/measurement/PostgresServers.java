@@ -1,15 +1,16 @@
 package io.matriarch.simulator.measurement;
 
-import io.matriarch.agent.postgres.LocalPostgres;
-import io.matriarch.agent.postgres.OsAccount;
+
+import io.matriarch.agent.server.LocalPostgres;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.measurement;
 
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.calibration.CalibrationFile.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,14 +10,14 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** The measured durations of each operation. */
-final class Samples {
+public final class Samples {
 
     private static final double MILLI = 1e6;
 
     private final Ticker ticker;
     private final Map<String, List<Long>> nanos = new HashMap<>();
 
-    Samples(Ticker ticker) {
+    public Samples(Ticker ticker) {
         this.ticker = ticker;
     }
 
@@ -44,7 +45,7 @@ final class Samples {
      *
      * @throws MeasurementFailure if there is no sample
      */
-    Entry entry(String what, String note) {
+    public Entry entry(String what, String note) {
         var all = nanos.getOrDefault(what, List.of()).stream().sorted().toList();
         if (all.isEmpty()) {
             throw new MeasurementFailure(what + " was never measured");

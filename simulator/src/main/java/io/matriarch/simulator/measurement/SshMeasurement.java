@@ -1,20 +1,21 @@
 package io.matriarch.simulator.measurement;
 
-import io.matriarch.failover.Timings;
-import io.matriarch.lease.EtcdChoice;
-import io.matriarch.node.NodeConnector.LinkEvent;
-import io.matriarch.node.NodeProfile;
+
+import io.matriarch.core.observation.Timings;
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
+import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.FromAgent.Welcome;
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.agent.Secret;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.ssh.AgentInstallation;
-import io.matriarch.ssh.SshConnector;
-import io.matriarch.ssh.SshSettings;
+import io.matriarch.orchestrator.ssh.AgentInstallation;
+import io.matriarch.orchestrator.ssh.SshConnector;
+import io.matriarch.orchestrator.ssh.SshSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Measures connecting over a real sshd to a running agent, and starting one. */
-final class SshMeasurement {
+public final class SshMeasurement {
 
     private static final String STARTING = "starting the agent";
     private static final int LIMIT_SECONDS = 60;
@@ -36,7 +37,7 @@ final class SshMeasurement {
     private final Samples samples;
     private final Consumer<String> progress;
 
-    SshMeasurement(Bench bench, Samples samples, Consumer<String> progress) {
+    public SshMeasurement(Bench bench, Samples samples, Consumer<String> progress) {
         this.bench = bench;
         this.samples = samples;
         this.progress = progress;
@@ -49,7 +50,7 @@ final class SshMeasurement {
     private record Attached(Welcome welcome, Optional<Long> starting, long nanos) {}
 
     /** @param jar the agent's */
-    void run(SshSettings settings, Path jar, List<String> etcd) {
+    public void run(SshSettings settings, Path jar, List<String> etcd) {
         var base = bench.directory().resolve("nodes").toString();
         var installation = new AgentInstallation(
                 base,

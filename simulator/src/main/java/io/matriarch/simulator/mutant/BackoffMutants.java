@@ -1,12 +1,14 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.EMPTY;
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.ZERO;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.ZERO;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
 
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
@@ -24,32 +26,32 @@ final class BackoffMutants {
                         "a primary is suspected as soon as the connection to its agent is lost",
                         drawn("agent-broken"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        callYields("failover.LeaderCondition#whenDetached", "failover.Timings#silence", ZERO)),
+                        callYields("core.failover.LeaderCondition#whenDetached", "core.observation.Timings#silence", ZERO)),
                 mutant(
                         "fenced-without-a-pause",
                         "fencing that fails immediately is retried without a delay",
                         fromCorpus("fence-fails"),
                         Invariant.NO_FLAPPING,
-                        callYields("cluster.NodeSupervisors#fence", "java.util.Optional#isPresent", FALSE)),
+                        callYields("orchestrator.cluster.NodeSupervisors#fence", "java.util.Optional#isPresent", FALSE)),
                 mutant(
                         "looks-without-a-pause",
                         "an agent runs health checks without a delay between them",
                         drawn("calm"),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("agent.Reporting#interval", ZERO)),
+                        alwaysReturn("agent.rules.Reporting#interval", ZERO)),
                 mutant(
                         "connects-without-a-pause",
                         "a host on which the agent cannot start is retried without a delay",
                         fromCorpus("fence-fails"),
                         Invariant.NO_FLAPPING,
-                        callYields("node.NodeSupervisor#onLost", "node.Backoff#delay", ZERO)),
+                        callYields("orchestrator.node.NodeSupervisor#onLost", "orchestrator.node.Backoff#delay", ZERO)),
                 mutant(
                         "parameters-everywhere-at-once",
                         "a parameter rollout completes before every instance has reloaded",
                         drawn("parameters-changed"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields(
-                                "cluster.internal.rollout.RolloutProgress#missing",
+                                "core.rollout.RolloutProgress#missing",
                                 "java.util.stream.Stream#findFirst",
                                 EMPTY)),
                 mutant(
@@ -58,7 +60,7 @@ final class BackoffMutants {
                         drawn("calm"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields(
-                                "cluster.internal.plan.Guards#safeguard",
+                                "core.plan.Guards#safeguard",
                                 "protocol.spec.ClusterSettings#isGuarded",
                                 FALSE)));
     }

@@ -1,7 +1,8 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.lease.DeciderView;
-import io.matriarch.lease.EtcdTransaction.Condition;
+
+import io.matriarch.etcd.decider.DeciderView;
+import io.matriarch.etcd.client.EtcdTransaction.Condition;
 import java.util.ArrayList;
 import java.util.List;
 

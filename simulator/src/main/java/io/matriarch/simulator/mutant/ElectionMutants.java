@@ -1,17 +1,20 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.EMPTY;
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.NONE;
-import static io.matriarch.simulator.mutant.Constants.EMPTY_LIST;
-import static io.matriarch.simulator.mutant.Constants.TRUE;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.NONE;
+import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
-import static io.matriarch.simulator.mutant.Mutation.mapArgument;
-import static io.matriarch.simulator.mutant.Mutation.replaceCall;
-import static io.matriarch.simulator.mutant.Mutation.skipCall;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.mapArgument;
+import static io.matriarch.simulator.mutation.Mutation.replaceCall;
+import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -22,9 +25,9 @@ import java.util.List;
 final class ElectionMutants {
     private static final int MOST_SEEDS = 60;
 
-    private static final String POLICY = "failover.FailoverPolicy#";
-    private static final String ASYNC = "failover.AsyncFailover#";
-    private static final String RANKING = "failover.CandidateRanking#";
+    private static final String POLICY = "core.failover.FailoverPolicy#";
+    private static final String ASYNC = "core.failover.AsyncFailover#";
+    private static final String RANKING = "core.failover.CandidateRanking#";
     private static final String HOOKS = "simulator.mutant.OrchestratorHooks#";
 
     private ElectionMutants() {}
@@ -36,7 +39,7 @@ final class ElectionMutants {
                         "a primary with stalled disk I/O counts as healthy as long as it answers queries",
                         scripted(1, 3, 44, new Fault.FsyncStalled(Target.LEADER)),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("agent.Heartbeat#commitsHangFor", FALSE)),
+                        alwaysReturn("agent.rules.Heartbeat#commitsHangFor", FALSE)),
                 mutant(
                         "preference-ignored",
                         "of two standbys with the same WAL, the one with the lower failover_priority is promoted",
@@ -76,8 +79,8 @@ final class ElectionMutants {
                         "WAL positions reported before the primary failed are treated as current",
                         aLaggardAndTheLeaderDies(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        callYields(RANKING + "objection", "failover.NodeView#reportedAfter", TRUE),
-                        callYields(ASYNC + "isWaitingForReports", "failover.NodeView#reportedAfter", TRUE)),
+                        callYields(RANKING + "objection", "core.observation.NodeView#reportedAfter", TRUE),
+                        callYields(ASYNC + "isWaitingForReports", "core.observation.NodeView#reportedAfter", TRUE)),
                 mutant(
                         "nobody-is-waited-for",
                         "the first standby that reports is promoted, without waiting for the others",
@@ -90,7 +93,7 @@ final class ElectionMutants {
                         scripted(0.5, 1, 90, new Fault.ReplicationBroken(Target.ALL))
                                 .and(66, 70, 40, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("failover.CandidateRanking$Requirements#mayLackBytes", new Constant.Whole(Long.MAX_VALUE))),
+                        alwaysReturn("core.failover.CandidateRanking$Requirements#mayLackBytes", new Constant.Whole(Long.MAX_VALUE))),
                 mutant(
                         "crashed-leader-not-compared",
                         "after a PostgreSQL crash, a standby is promoted that lacks some of the primary's WAL",
@@ -110,53 +113,53 @@ final class ElectionMutants {
                         scripted(1, 5, 35, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(1, 5, 35, new Fault.CutFromPeers(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        replaceCall(ASYNC + "whenUnreachable", "failover.Observations#key", HOOKS + "unheld")),
+                        replaceCall(ASYNC + "whenUnreachable", "core.observation.Observations#key", HOOKS + "unheld")),
                 mutant(
                         "served-standbys-ignored",
                         "standbys that still receive WAL are ignored as evidence that the primary is running",
                         aLeaderThatOutlivesItsLease(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("failover.Fencing#standbysStillServed", EMPTY_LIST)),
+                        alwaysReturn("core.failover.Fencing#standbysStillServed", EMPTY_LIST)),
                 mutant(
                         "restart-taken-for-a-loss",
                         "a primary is replaced while an operator restarts it",
                         scripted(1, 10, 0, new Fault.Restart(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("failover.LeaderCondition#isBeingRestarted", FALSE)),
+                        alwaysReturn("core.failover.LeaderCondition#isBeingRestarted", FALSE)),
                 mutant(
                         "fence-left-out",
                         "a primary whose host is reachable is replaced without fencing over SSH",
                         anAgentThatStaysAway(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields(
-                                ASYNC + "whenLeaseExpired", "failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
-                        alwaysReturn("failover.Fencing#standbysStillServed", EMPTY_LIST)),
+                                ASYNC + "whenLeaseExpired", "core.failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
+                        alwaysReturn("core.failover.Fencing#standbysStillServed", EMPTY_LIST)),
                 mutant(
                         "fence-without-answer-is-done",
                         "fencing that timed out counts as successful",
                         theLeaseRunsOutWhileLoginsHang(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        replaceCall("cluster.NodeObservations#add", "node.NodeEvent$FenceEnded#outcome", HOOKS + "hopeful")),
+                        replaceCall("orchestrator.cluster.NodeObservations#add", "orchestrator.node.NodeEvent$FenceEnded#outcome", HOOKS + "hopeful")),
                 mutant(
                         "fence-remembered",
                         "an instance that was fenced once and has rejoined is not fenced again",
                         aLeaderIsFencedComesBackAndFreezesAgain(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        skipCall("failover.NodeView#attached", "failover.NodeViewBuilder#fencedAt")),
+                        skipCall("core.observation.NodeView#attached", "core.observation.NodeViewBuilder#fencedAt")),
                 mutant(
                         "absent-candidate",
                         "a standby whose agent is unreachable is promoted on its last report",
                         theCandidateDiesInAPause(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        callYields(RANKING + "objection", "failover.NodeView#isAttached", TRUE)),
+                        callYields(RANKING + "objection", "core.observation.NodeView#isAttached", TRUE)),
                 mutant(
                         "end-of-wal-too-low",
                         "the end of a crashed primary's WAL is reported too low",
                         drawn("postmaster-killed"),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(
-                                "agent.Reporting#stopped",
-                                "protocol.agent.PostgresReport#<init>",
+                                "agent.rules.Reporting#stopped",
+                                "protocol.report.PostgresReport#<init>",
                                 4,
                                 "simulator.mutant.LeaseHooks#aLittleLess")),
                 mutant(
@@ -164,7 +167,7 @@ final class ElectionMutants {
                         "the orchestrator misses that the candidate of an aborted failover has acquired the leader key",
                         oneThatWasGivenUpTakesTheKey(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("failover.PrimaryConfirmation#laterKeyHolder", EMPTY)),
+                        alwaysReturn("core.failover.PrimaryConfirmation#laterKeyHolder", EMPTY)),
                 mutant(
                         "force-overrules-fencing",
                         "an operator can force a failover although the old primary may still accept writes",
@@ -182,14 +185,14 @@ final class ElectionMutants {
                         "a candidate whose promotion failed is chosen again",
                         aCandidateCannotLead(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("protocol.cluster.Suspicion#triedInVain", EMPTY_LIST)),
+                        alwaysReturn("protocol.leadership.Suspicion#triedInVain", EMPTY_LIST)),
                 mutant(
                         "switchover-loses-wal",
                         "the candidate of a switchover does not wait for all of the primary's WAL",
                         // The last acknowledged commits do not leave the primary before it stops.
                         scripted(3, 4, 30, new Fault.WalSenderHung(Target.ALL)).and(4.5, 5, 0, new Fault.Switchover()),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.Leading#lacksWal", FALSE)));
+                        alwaysReturn("agent.rules.Leading#lacksWal", FALSE)));
     }
 
     /** The leader key expires ten seconds later; the lagging standby is within {@code pg_rpo}. */

@@ -1,5 +1,8 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
+
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,7 +30,7 @@ final class EveryTrialMutants {
                 "commits-never-held" + suffix,
                 MutantFamily.FENCING_AND_LEASE,
                 "a primary that is cut off acknowledges more than pg_rpo",
-                List.of(Mutation.alwaysReturn("agent.RpoGuard#isOverdue", Constants.FALSE)),
+                List.of(Mutation.alwaysReturn("agent.rules.RpoGuard#isOverdue", Constants.FALSE)),
                 exposure,
                 Invariant.LOSS_WITHIN_RPO,
                 MOST_SEEDS);

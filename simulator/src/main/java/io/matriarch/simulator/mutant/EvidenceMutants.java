@@ -1,11 +1,13 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.EMPTY;
-import static io.matriarch.simulator.mutant.Constants.EMPTY_LIST;
-import static io.matriarch.simulator.mutant.Constants.ZERO;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
+import static io.matriarch.simulator.mutation.Constants.ZERO;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
 
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
@@ -22,32 +24,32 @@ final class EvidenceMutants {
                         "suspected-for-nothing",
                         "a suspicion is journaled without evidence",
                         drawn("postmaster-killed"),
-                        callYields("cluster.ClusterReactions#suspect", "failover.FailoverPolicy#evidenceOf", EMPTY_LIST)),
+                        callYields("core.cluster.ClusterReactions#suspect", "core.failover.FailoverPolicy#evidenceOf", EMPTY_LIST)),
                 mutant(
                         "silence-untold",
                         "the evidence states 0 ms for an agent that has not reported for seconds",
                         drawn("host-crashed"),
-                        callYields("failover.LeaderEvidence#of", "failover.LeaderCondition$Unreachable#silence", ZERO)),
+                        callYields("core.failover.LeaderEvidence#of", "core.failover.LeaderCondition$Unreachable#silence", ZERO)),
                 mutant(
                         "end-of-wal-untold",
                         "the evidence omits the known end of a stopped primary's WAL",
                         drawn("postmaster-killed"),
-                        callYields("failover.LeaderEvidence#of", "failover.LeaderCondition$Stopped#endOfWal", EMPTY)),
+                        callYields("core.failover.LeaderEvidence#of", "core.failover.LeaderCondition$Stopped#endOfWal", EMPTY)),
                 mutant(
                         "refused-without-reasons",
                         "a refused failover omits why each standby was rejected",
                         fromCorpus("leader-lost-before-anybody-joined"),
                         callYields(
-                                "cluster.ClusterReactions#onAssessment",
-                                "failover.Assessment$Refuse#candidates",
+                                "core.cluster.ClusterReactions#onAssessment",
+                                "core.failover.Assessment$Refuse#candidates",
                                 EMPTY_LIST)),
                 new Mutant(
                         "inputs-incomplete",
                         MutantFamily.PROTOCOL,
                         "the recorded inputs of a decision omit how far each instance's WAL goes",
                         List.of(callYields(
-                                "failover.RecordedObservations#report",
-                                "protocol.agent.PostgresReport#position",
+                                "core.observation.RecordedObservations#report",
+                                "protocol.report.PostgresReport#position",
                                 EMPTY)),
                         drawn("postmaster-killed"),
                         Invariant.REPLAY_IS_LIVE_STATE,

@@ -1,13 +1,16 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.EMPTY;
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.TRUE;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
-import static io.matriarch.simulator.mutant.Mutation.mapArgument;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.mapArgument;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -29,16 +32,16 @@ final class FailsafeMutants {
                         scripted(1, 3, 40, new Fault.CutFromOrchestrators(Target.STANDBY))
                                 .and(4, 8, 35, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("cluster.FailsafeRelay#isUnanimous", TRUE),
-                        alwaysReturn("agent.Failsafe#includesAllMembers", TRUE)),
+                        alwaysReturn("core.leadership.FailsafeRelay#isUnanimous", TRUE),
+                        alwaysReturn("agent.rules.Failsafe#includesAllMembers", TRUE)),
                 mutant(
                         "promise-counts-from-its-answer",
                         "the failsafe write deadline is counted from the acknowledgement instead of the request",
                         scripted(1, 3, 40, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
-                                "agent.Failsafe#confirmed",
-                                "agent.Heartbeat#failsafeConfirmed",
+                                "agent.rules.Failsafe#confirmed",
+                                "agent.rules.Heartbeat#failsafeConfirmed",
                                 2,
                                 "simulator.mutant.LeaseHooks#aLeaseFromThen")),
                 mutant(
@@ -46,32 +49,32 @@ final class FailsafeMutants {
                         "a member acquires the leader key while its failsafe acknowledgement is still valid",
                         anHeirWhileThePromiseHolds(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        alwaysReturn("agent.Failsafe#forbidsLeaderKey", FALSE)),
+                        alwaysReturn("agent.rules.Failsafe#forbidsLeaderKey", FALSE)),
                 mutant(
                         "promise-forgotten",
                         "a restarted agent forgets its failsafe acknowledgement",
                         anHeirWhileThePromiseHolds().and(13.5, 13.9, 0, new Fault.AgentKilled(Target.ALL)),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        callYields("agent.FailsafeState#atStart", "agent.PersistedState#abstains", EMPTY)),
+                        callYields("agent.state.FailsafeState#atStart", "agent.state.PersistedState#abstains", EMPTY)),
                 mutant(
                         "promised-before-it-is-written",
                         "a member sends a failsafe acknowledgement before persisting it",
                         fromCorpus("etcd-away"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        alwaysReturn("agent.Failsafe#isSaved", TRUE)),
+                        alwaysReturn("agent.rules.Failsafe#isSaved", TRUE)),
                 mutant(
                         "chosen-without-etcd",
                         "a standby is chosen while etcd is unreachable, instead of restarting the primary in place",
                         scripted(1, 3, 50, new Fault.EtcdQuorumLost())
                                 .and(14, 20, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("failover.FailsafeMode#isEtcdDownForAll", FALSE)),
+                        alwaysReturn("core.failover.FailsafeMode#isEtcdDownForAll", FALSE)),
                 mutant(
                         "key-given-back-for-ever",
                         "an agent keeps trying to release the leader key after its lease has expired, and acknowledges no failsafe request",
                         fromCorpus("former-leader-promises"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("agent.LeaseRules#released", "agent.LeaseState#untilNanos", NEVER)));
+                        callYields("agent.rules.LeaseRules#released", "agent.state.LeaseState#untilNanos", NEVER)));
     }
 
     /**

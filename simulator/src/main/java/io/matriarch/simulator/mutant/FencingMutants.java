@@ -1,16 +1,19 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Constants.ZERO;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
+import static io.matriarch.simulator.mutation.Constants.ZERO;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
-import static io.matriarch.simulator.mutant.Mutation.mapArgument;
-import static io.matriarch.simulator.mutant.Mutation.replaceCall;
-import static io.matriarch.simulator.mutant.Mutation.skipCall;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.mapArgument;
+import static io.matriarch.simulator.mutation.Mutation.replaceCall;
+import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -35,13 +38,13 @@ final class FencingMutants {
                         "PostgreSQL is not frozen when its write deadline passes",
                         scripted(1, 10, 30, new Fault.CutFromEtcd(Target.LEADER)).withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("agent.LeaseState#deadlineNanos", new Constant.Whole(NEVER_NANOS))),
+                        alwaysReturn("agent.state.LeaseState#deadlineNanos", new Constant.Whole(NEVER_NANOS))),
                 mutant(
                         "promoted-by-hand-unnoticed",
                         "a manually promoted standby accepts writes without a lease",
                         fromCorpus("promoted-by-hand"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.ServerViewUpdater#observedUp", "protocol.agent.PostgresReport#isWritable", FALSE)),
+                        callYields("agent.rules.ServerViewUpdater#observedUp", "protocol.report.PostgresReport#isWritable", FALSE)),
                 mutant(
                         "no-deadman",
                         "the watchdog process does not stop PostgreSQL when the agent is frozen",
@@ -53,35 +56,35 @@ final class FencingMutants {
                         "a server accepts writes before the watchdog process has its write deadline",
                         drawn("host-crashed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("agent.StepContext#isGuarded", TRUE),
-                        callYields("agent.StepContext#begin", "java.util.Optional#isEmpty", FALSE)),
+                        alwaysReturn("agent.rules.StepContext#isGuarded", TRUE),
+                        callYields("agent.rules.StepContext#begin", "java.util.Optional#isEmpty", FALSE)),
                 mutant(
                         "deadline-from-the-wrong-clock",
                         "the watchdog process is given a wall-clock deadline, which its own clock never reaches",
                         aFrozenAgentOutOfReach(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.StepContext#end", "agent.Action$MoveDeadline#<init>", 0, HOOKS + "byTheWallClock"),
+                        mapArgument("agent.rules.StepContext#end", "agent.state.Action$MoveDeadline#<init>", 0, HOOKS + "byTheWallClock"),
                         mapArgument(
-                                "agent.AgentDecider#absorb", "agent.StepContext#acknowledged", 0, HOOKS + "fromTheWallClock")),
+                                "agent.rules.AgentDecider#absorb", "agent.rules.StepContext#acknowledged", 0, HOOKS + "fromTheWallClock")),
                 mutant(
                         "deadman-hears-good-news-only",
                         "the watchdog process is told when the write deadline is extended, but not when it is shortened",
                         drawn("machine-stalled"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        replaceCall("agent.StepContext#end", "java.util.Optional#equals", HOOKS + "isNoLater"),
-                        skipCall("agent.StepContext#deadlinePassed", "agent.StepContext#restartDeadline")),
+                        replaceCall("agent.rules.StepContext#end", "java.util.Optional#equals", HOOKS + "isNoLater"),
+                        skipCall("agent.rules.StepContext#deadlinePassed", "agent.rules.StepContext#restartDeadline")),
                 mutant(
                         "killed-for-a-switchover",
                         "a healthy primary is killed as soon as a switchover starts",
                         drawn("switchover"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        callYields("agent.LeaseRules#isSucceededWhileStarting", "agent.RunningWork#isRunning", TRUE)),
+                        callYields("agent.rules.LeaseRules#isSucceededWhileStarting", "agent.state.RunningWork#isRunning", TRUE)),
                 mutant(
                         "starts-though-another-shall-lead",
                         "a starting primary is not killed when another instance is to be promoted",
                         fromCorpus("restarted-and-replaced"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        alwaysReturn("agent.LeaseRules#isSucceededWhileStarting", FALSE)),
+                        alwaysReturn("agent.rules.LeaseRules#isSucceededWhileStarting", FALSE)),
                 mutant(
                         "grace-longer-than-what-was-left",
                         "a restarted agent grants a primary the full grace period, regardless of the remaining lease time",
@@ -90,20 +93,20 @@ final class FencingMutants {
                                 .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         replaceCall(
-                                "agent.LeaseState#grace", "agent.deadman.WatchdogDeadline$Armed#untilNanos", HOOKS + "muchLater")),
+                                "agent.state.LeaseState#grace", "agent.deadman.WatchdogDeadline$Armed#untilNanos", HOOKS + "muchLater")),
                 mutant(
                         "whole-grace-without-a-deadman",
                         "a restarted agent that cannot learn the remaining lease time grants a primary the full grace period",
                         fromCorpus("agent-and-deadman-killed"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.LeaseState#grace", "java.util.Optional#isPresent", FALSE),
-                        callYields("agent.WriteDeadline#atStart", "java.util.Optional#isEmpty", FALSE)),
+                        callYields("agent.state.LeaseState#grace", "java.util.Optional#isPresent", FALSE),
+                        callYields("agent.rules.WriteDeadline#atStart", "java.util.Optional#isEmpty", FALSE)),
                 mutant(
                         "lease-not-remembered",
                         "a restarted agent forgets its lease and never releases the leader key",
                         fromCorpus("agent-killed-as-it-gives-way"),
                         Invariant.NO_OPERATION_STUCK,
-                        skipCall("agent.PersistedStateUpdater#copyLease", "agent.PersistedState#withLease")),
+                        skipCall("agent.rules.PersistedStateUpdater#copyLease", "agent.state.PersistedState#withLease")),
                 mutant(
                         "margin-zero",
                         "the write deadline has no margin, so a primary with a slightly slow clock outlives its lease",
@@ -111,17 +114,17 @@ final class FencingMutants {
                                 .and(2, 15, 29, new Fault.CutFromEtcd(Target.LEADER))
                                 .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.LeaseRules#deadlineAfter", "protocol.agent.LeaseTimings#margin", ZERO)),
+                        callYields("agent.rules.LeaseRules#deadlineAfter", "protocol.etcd.LeaseTimings#margin", ZERO)),
                 mutant(
                         "clock-from-the-answer",
                         "the write deadline is counted from the keepalive response instead of the request",
                         anAnswerThatWaitedForAFrozenAgent(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
-                                "agent.LeaseRules#answered", "agent.LeaseRules#renewed", 2, HOOKS + "whenAnswered"),
+                                "agent.rules.LeaseRules#answered", "agent.rules.LeaseRules#renewed", 2, HOOKS + "whenAnswered"),
                         mapArgument(
-                                "agent.LeaseRules#answered",
-                                "agent.LeaseRules#acquired",
+                                "agent.rules.LeaseRules#answered",
+                                "agent.rules.LeaseRules#acquired",
                                 2,
                                 HOOKS + "whenAnswered")),
                 mutant(
@@ -129,13 +132,13 @@ final class FencingMutants {
                         "the leader key is still renewed after the primary was demoted",
                         drawn("switchover"),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("agent.LeaseRules#isToBeReleased", FALSE)),
+                        alwaysReturn("agent.rules.LeaseRules#isToBeReleased", FALSE)),
                 mutant(
                         "key-released-before-stop",
                         "the leader key is released while PostgreSQL still accepts writes",
                         drawn("switchover"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.LeaseRules#isToBeReleased", "agent.ServerView#mayWrite", FALSE)),
+                        callYields("agent.rules.LeaseRules#isToBeReleased", "agent.rules.ServerView#mayWrite", FALSE)),
                 mutant(
                         "resume-unchecked",
                         "a restarted agent assumes that its previous lease is valid without asking etcd",
@@ -143,8 +146,8 @@ final class FencingMutants {
                                 .and(7, 12, 0, new Fault.AgentKilled(Target.LEADER))
                                 .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.LeaseState#atStart", "agent.LeaseState#<init>", 2, HOOKS + "confirmed"),
-                        mapArgument("agent.LeaseState#atStart", "agent.LeaseState#<init>", 3, HOOKS + "aLeaseFromNow")),
+                        mapArgument("agent.state.LeaseState#atStart", "agent.state.LeaseState#<init>", 2, HOOKS + "confirmed"),
+                        mapArgument("agent.state.LeaseState#atStart", "agent.state.LeaseState#<init>", 3, HOOKS + "aLeaseFromNow")),
                 mutant(
                         "grace-without-end",
                         "an agent leaves a running primary writable indefinitely while etcd is unreachable",
@@ -152,56 +155,56 @@ final class FencingMutants {
                                 .and(4, 10, 0, new Fault.AgentKilled(Target.LEADER))
                                 .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.LeaseState#atStart", "agent.LeaseState#<init>", 4, HOOKS + "forGood")),
+                        mapArgument("agent.state.LeaseState#atStart", "agent.state.LeaseState#<init>", 4, HOOKS + "forGood")),
                 mutant(
                         "stale-epoch-accepted",
                         "an agent executes commands of a stale epoch",
                         anOldOrderAfterTheNew(),
                         Invariant.NO_STALE_COMMAND_TAKES_EFFECT,
-                        callYields("agent.MessageHandler#assign", "protocol.id.Epoch#isBefore", FALSE)),
+                        callYields("agent.rules.MessageHandler#assign", "protocol.id.Epoch#isBefore", FALSE)),
                 mutant(
                         "epoch-not-compared-in-etcd",
                         "the leader key can be acquired for an epoch below the one that etcd records",
                         anOldLeaderThatNobodyCanTell(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        callYields("lease.LeadershipRule#mayTake", "protocol.id.Epoch#isBefore", FALSE),
-                        callYields("lease.LeadershipRule#mayTake", "protocol.id.Epoch#equals", FALSE),
+                        callYields("etcd.lease.LeadershipRule#mayTake", "protocol.id.Epoch#isBefore", FALSE),
+                        callYields("etcd.lease.LeadershipRule#mayTake", "protocol.id.Epoch#equals", FALSE),
                         // The other members would otherwise stop it before it asks etcd.
-                        alwaysReturn("agent.WalIntegrity#isReplaced", FALSE)),
+                        alwaysReturn("agent.rules.WalIntegrity#isReplaced", FALSE)),
                 mutant(
                         "key-taken-from-its-holder",
                         "the leader key is acquired although another instance holds it",
                         scripted(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER))
                                 .and(1, 10, 0, new Fault.ForcedFailover()),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("lease.LeadershipRule#holderAmong", "java.lang.String#equals", TRUE)),
+                        callYields("etcd.lease.LeadershipRule#holderAmong", "java.lang.String#equals", TRUE)),
                 mutant(
                         "deleted-key-is-lost",
                         "a primary stops when its leader key is deleted, although its lease is valid and no other instance was promoted",
                         fromCorpus("leader-key-deleted"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("lease.LeadershipRule#isDeleted", FALSE)),
+                        alwaysReturn("etcd.lease.LeadershipRule#isDeleted", FALSE)),
                 mutant(
                         "fenced-and-forgotten",
                         "the orchestrator never reconnects to a host that it fenced over SSH",
                         fromCorpus("agent-cannot-be-started"),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        skipCall("node.NodeSupervisor#onFenceCompleted", "node.NodeSupervisor#open")),
+                        skipCall("orchestrator.node.NodeSupervisor#onFenceCompleted", "orchestrator.node.NodeSupervisor#open")),
                 mutant(
                         "promoted-without-key",
                         "a standby is promoted without the leader key",
                         drawn("single-fault"),
                         Invariant.KEY_BEFORE_PROMOTION,
-                        callYields("agent.Leading#asStandby", "agent.LeaseRules#isHeldFor", TRUE),
-                        callYields("agent.StepContext#begin", "agent.StepContext#mayWriteIn", TRUE)),
+                        callYields("agent.rules.Leading#asStandby", "agent.rules.LeaseRules#isHeldFor", TRUE),
+                        callYields("agent.rules.StepContext#begin", "agent.rules.StepContext#mayWriteIn", TRUE)),
                 mutant(
                         "silence-of-etcd-is-a-yes",
                         "a keepalive that timed out counts as successful",
                         drawn("cut-from-etcd"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         replaceCall(
-                                "agent.LeaseRules#answered",
-                                "agent.LeaseAnswer$Renewed#renewal",
+                                "agent.rules.LeaseRules#answered",
+                                "agent.state.LeaseAnswer$Renewed#renewal",
                                 HOOKS + "silenceIsConsent")),
                 mutant(
                         "silence-of-etcd-is-a-no",
@@ -209,8 +212,8 @@ final class FencingMutants {
                         scripted(1, 5, 30, new Fault.CutFromEtcd(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(
-                                "agent.LeaseRules#answered",
-                                "agent.LeaseAnswer$Renewed#renewal",
+                                "agent.rules.LeaseRules#answered",
+                                "agent.state.LeaseAnswer$Renewed#renewal",
                                 HOOKS + "silenceIsRefusal")));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+
 /** The outcome of a mutant's trials. */
 public sealed interface MutantOutcome {
 

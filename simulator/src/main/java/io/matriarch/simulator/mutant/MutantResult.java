@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+
 /**
  * A planted bug and its outcome.
  *

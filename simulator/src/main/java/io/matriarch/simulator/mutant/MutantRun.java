@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+
 import java.util.Optional;
 import java.util.stream.Collectors;
 

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.util.ArrayList;

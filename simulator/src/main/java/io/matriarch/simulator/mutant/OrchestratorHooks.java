@@ -1,22 +1,23 @@
 package io.matriarch.simulator.mutant;
 
+
 import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.EffectFactories;
 import akka.persistence.typed.javadsl.EventHandler;
-import io.matriarch.failover.Contact;
-import io.matriarch.failover.NodeView;
-import io.matriarch.failover.Observations;
-import io.matriarch.failover.Timings;
-import io.matriarch.lease.LeaderWatch.LeaderKey;
-import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.node.NodeEvent;
-import io.matriarch.node.NodeSupervisor;
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.Leadership;
-import io.matriarch.protocol.cluster.LeadershipChange;
-import io.matriarch.protocol.cluster.Membership;
+import io.matriarch.core.observation.Contact;
+import io.matriarch.core.observation.NodeView;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
+import io.matriarch.orchestrator.node.NodeEvent;
+import io.matriarch.orchestrator.node.NodeSupervisor;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.InstanceTaskStarted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

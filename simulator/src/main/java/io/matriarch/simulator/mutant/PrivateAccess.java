@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 

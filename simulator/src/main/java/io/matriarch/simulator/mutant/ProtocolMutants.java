@@ -1,19 +1,21 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.EMPTY;
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.EMPTY_LIST;
-import static io.matriarch.simulator.mutant.Constants.TRUE;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
-import static io.matriarch.simulator.mutant.Mutation.mapArgument;
-import static io.matriarch.simulator.mutant.Mutation.mapResult;
-import static io.matriarch.simulator.mutant.Mutation.readAnotherField;
-import static io.matriarch.simulator.mutant.Mutation.replaceCall;
-import static io.matriarch.simulator.mutant.Mutation.skipCall;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.mapArgument;
+import static io.matriarch.simulator.mutation.Mutation.mapResult;
+import static io.matriarch.simulator.mutation.Mutation.readAnotherField;
+import static io.matriarch.simulator.mutation.Mutation.replaceCall;
+import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -24,8 +26,8 @@ import java.util.List;
 final class ProtocolMutants {
     private static final int MOST_SEEDS = 60;
 
-    private static final String ACTOR = "cluster.ClusterActor#";
-    private static final String RECONCILER = "cluster.Reconciler#";
+    private static final String ACTOR = "orchestrator.cluster.ClusterActor#";
+    private static final String RECONCILER = "orchestrator.cluster.Reconciler#";
     private static final String HOOKS = "simulator.mutant.OrchestratorHooks#";
 
     private ProtocolMutants() {}
@@ -39,45 +41,45 @@ final class ProtocolMutants {
                                 .and(1, 10, 15, new Fault.NetworkLossy(0.3)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
-                                "node.NodeSupervisor#onAttached", "java.util.Optional#ifPresent", HOOKS + "saidOnce"),
+                                "orchestrator.node.NodeSupervisor#onAttached", "java.util.Optional#ifPresent", HOOKS + "saidOnce"),
                         replaceCall(
-                                "node.NodeSupervisor#onAttached",
+                                "orchestrator.node.NodeSupervisor#onAttached",
                                 "java.util.Collection#forEach",
                                 HOOKS + "allSaidOnce"),
                         replaceCall(
-                                "node.NodeSupervisor#repeatAssignment", "java.util.Optional#ifPresent", HOOKS + "saidOnce")),
+                                "orchestrator.node.NodeSupervisor#repeatAssignment", "java.util.Optional#ifPresent", HOOKS + "saidOnce")),
                 mutant(
                         "work-said-once",
                         "an unfinished task is not resent to a restarted agent",
                         fromCorpus("work-outlives-an-agent"),
                         Invariant.NO_OPERATION_STUCK,
-                        skipCall("node.NodeSupervisor#onAttached", "java.util.Collection#forEach")),
+                        skipCall("orchestrator.node.NodeSupervisor#onAttached", "java.util.Collection#forEach")),
                 mutant(
                         "loss-told-once",
                         "the loss of the primary's agent is reported only the first time",
                         fromCorpus("agent-gone-once-more"),
                         Invariant.NO_OPERATION_STUCK,
                         replaceCall(
-                                "node.NodeSupervisor#onAttached", "java.util.Optional#empty", HOOKS + "asToldLast")),
+                                "orchestrator.node.NodeSupervisor#onAttached", "java.util.Optional#empty", HOOKS + "asToldLast")),
                 mutant(
                         "failure-said-to-be-done",
                         "a failed task is recorded as completed",
                         fromCorpus("what-has-failed-is-not-done"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields(
-                                "cluster.TaskProgress#onOutcome", "protocol.agent.AgentReport$Outcome#failure", EMPTY)),
+                                "core.instance.TaskProgress#onOutcome", "protocol.report.AgentReport$Outcome#failure", EMPTY)),
                 mutant(
                         "failed-restart-ignored",
                         "a parameter rollout completes although a restart failed",
                         fromCorpus("parameters-meet-a-full-disk"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.internal.rollout.RolloutProgress#failure", EMPTY)),
+                        alwaysReturn("core.rollout.RolloutProgress#failure", EMPTY)),
                 mutant(
                         "agent-left-behind",
                         "the agent of a removed instance keeps running",
                         drawn("calm"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("node.NodeSupervisor#onCommand", "node.NodeCommand$Stop#retireAgent", FALSE)),
+                        callYields("orchestrator.node.NodeSupervisor#onCommand", "orchestrator.node.NodeCommand$Stop#retireAgent", FALSE)),
                 mutant(
                         "refused-off-the-record",
                         "refused commands are not journaled",
@@ -89,43 +91,43 @@ final class ProtocolMutants {
                         "the transaction that acquires the leader key does not check for a newer synchronous standby set",
                         drawn("calm"),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        replaceCall("lease.LeaderTransactions#take", "java.util.List#of", HOOKS + "withoutTheLast")),
+                        replaceCall("etcd.lease.LeaderTransactions#take", "java.util.List#of", HOOKS + "withoutTheLast")),
                 mutant(
                         "old-word-of-etcd",
                         "an etcd outage is not reported, so its last answer is treated as current",
                         scripted(1, 2, 30, new Fault.EtcdFrozen())
                                 .and(14, 16, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("lease.WatchRule#silence", EMPTY)),
+                        alwaysReturn("etcd.watch.WatchRule#silence", EMPTY)),
                 mutant(
                         "done-before-it-is-written",
                         "an agent reports a task as completed before persisting that, so a restarted agent would repeat it",
                         drawn("restart"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        readAnotherField("agent.Reporting#outcomes", "saved", "pledge")),
+                        readAnotherField("agent.rules.Reporting#outcomes", "saved", "pledge")),
                 mutant(
                         "older-word-overrules",
                         "a delayed assignment overrides a newer one of the same epoch",
                         fromCorpus("older-word-of-the-same-epoch"),
                         Invariant.NO_STALE_COMMAND_TAKES_EFFECT,
-                        alwaysReturn("agent.MessageHandler#isOvertaken", FALSE)),
+                        alwaysReturn("agent.rules.MessageHandler#isOvertaken", FALSE)),
                 mutant(
                         "well-until-suspected",
                         "the journal records a primary as healthy until the moment it was suspected",
                         drawn("host-crashed"),
                         Invariant.THE_JOURNAL_TELLS_THE_TIMES,
-                        callYields("cluster.ClusterReactions#suspect", "failover.NodeView#lastHealthyAt", EMPTY)),
+                        callYields("core.cluster.ClusterReactions#suspect", "core.observation.NodeView#lastHealthyAt", EMPTY)),
                 mutant(
                         "failover-begun-again",
                         "a second failover starts while one is in progress",
                         drawn("host-crashed"),
                         Invariant.NO_FLAPPING,
                         replaceCall(
-                                "cluster.ClusterReactions#react",
+                                "core.cluster.ClusterReactions#react",
                                 "java.util.Optional#isPresent",
                                 HOOKS + "isPresentUnlessAFailover"),
                         replaceCall(
-                                "failover.FailoverPolicy#assess",
+                                "core.failover.FailoverPolicy#assess",
                                 "java.util.Optional#isPresent",
                                 HOOKS + "isPresentUnlessAFailover")),
                 mutant(
@@ -134,7 +136,7 @@ final class ProtocolMutants {
                         scripted(2, 2.05, 0, new Fault.Restart(Target.STANDBY))
                                 .and(2.06, 2.3, 6, new Fault.CutFromOrchestrators(Target.ALL)),
                         Invariant.NO_STALE_COMMAND_TAKES_EFFECT,
-                        alwaysReturn("agent.PersistedState#hasDone", FALSE)),
+                        alwaysReturn("agent.state.PersistedState#hasDone", FALSE)),
                 mutant(
                         "effect-before-persist",
                         "agents receive a decision before it is in the journal",
@@ -163,25 +165,25 @@ final class ProtocolMutants {
                         "the completion of a task is never recorded",
                         drawn("restart"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.TaskProgress#events", EMPTY_LIST)),
+                        alwaysReturn("core.instance.TaskProgress#events", EMPTY_LIST)),
                 mutant(
                         "change-never-given-up",
                         "a failover waits indefinitely for a candidate that is never promoted",
                         ElectionMutants.aCandidateCannotLead(),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.CandidateProgress#failureOf", EMPTY)),
+                        alwaysReturn("core.leadership.CandidateProgress#failureOf", EMPTY)),
                 mutant(
                         "acts-before-pledge",
                         "an agent acts in an epoch before persisting it",
                         drawn("host-crashed"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        readAnotherField("agent.StepContext#isEpochPersisted", "saved", "pledge")),
+                        readAnotherField("agent.rules.StepContext#isEpochPersisted", "saved", "pledge")),
                 mutant(
                         "answers-before-pledge",
                         "an agent acknowledges an epoch before persisting it",
                         drawn("host-crashed"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        readAnotherField("agent.Reporting#build", "saved", "pledge")),
+                        readAnotherField("agent.rules.Reporting#build", "saved", "pledge")),
                 mutant(
                         "news-not-heard-first",
                         "reports that arrive during a journal write are read only after the decision is executed, so a recovered primary is demoted",
@@ -190,20 +192,20 @@ final class ProtocolMutants {
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn(ACTOR + "hasUnreadMessages", FALSE),
                         // The wait for etcd would let those reports through too.
-                        alwaysReturn("cluster.DeciderKey#isReserved", TRUE),
-                        alwaysReturn("agent.MessageHandler#hasRecoveredAsPrimary", FALSE)),
+                        alwaysReturn("orchestrator.cluster.DeciderKey#isReserved", TRUE),
+                        alwaysReturn("agent.rules.MessageHandler#hasRecoveredAsPrimary", FALSE)),
                 mutant(
                         "gives-way-though-it-is-back",
                         "a primary that was presumed failed is not told so, and is demoted although it accepts writes again",
                         drawn("postmaster-killed"),
                         Invariant.REPLAY_IS_LIVE_STATE,
-                        alwaysReturn("cluster.Assignments#isThoughtLost", FALSE)),
+                        alwaysReturn("core.cluster.Assignments#isThoughtLost", FALSE)),
                 mutant(
                         "beginning-forgotten",
                         "the state omits which WAL a new primary received from the old one",
                         drawn("host-crashed"),
                         Invariant.REPLAY_IS_LIVE_STATE,
-                        alwaysReturn("protocol.cluster.LeadershipChange$Failover#inherited", EMPTY)),
+                        alwaysReturn("protocol.leadership.LeadershipChange$Failover#inherited", EMPTY)),
                 mutant(
                         "watch-missed",
                         "changes that the etcd watch missed are never polled",
@@ -212,7 +214,7 @@ final class ProtocolMutants {
                         Invariant.OUTAGE_WITHIN_RTO,
                         skipCall(RECONCILER + "fulfil", "java.util.Optional#ifPresent"),
                         mapArgument(
-                                "simulator.world.etcd.VirtualLeaderWatch$Watch#looked",
+                                "simulator.etcd.VirtualLeaderWatch$Watch#looked",
                                 "simulator.time.VirtualTime#after",
                                 0,
                                 HOOKS + "never")),

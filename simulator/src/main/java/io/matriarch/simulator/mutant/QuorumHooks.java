@@ -1,11 +1,12 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.agent.PersistedState;
-import io.matriarch.agent.ServerWork;
-import io.matriarch.failover.DetachedStandbys;
-import io.matriarch.lease.LeaderSnapshot;
-import io.matriarch.protocol.cluster.StandbyRecord;
-import io.matriarch.protocol.cluster.StandbySet;
+
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.core.failover.DetachedStandbys;
+import io.matriarch.etcd.lease.LeaderSnapshot;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -31,7 +32,7 @@ public final class QuorumHooks {
         if (PrivateAccess.callBoolean(PrivateAccess.value(turn, "work"), "isIdle")) {
             PrivateAccess.call(turn, "begin", new ServerWork.Count(next.epoch(), next.current(), false));
         }
-        PrivateAccess.callStatic(turn, "io.matriarch.agent.LeaseRules", "record", turn, next, revision);
+        PrivateAccess.callStatic(turn, "io.matriarch.agent.rules.LeaseRules", "record", turn, next, revision);
     }
 
     /** Drops the former synchronous standby sets. */

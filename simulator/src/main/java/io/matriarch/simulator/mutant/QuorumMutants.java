@@ -1,22 +1,25 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.EMPTY_LIST;
-import static io.matriarch.simulator.mutant.Constants.TRUE;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
-import static io.matriarch.simulator.mutant.Mutation.mapArgument;
-import static io.matriarch.simulator.mutant.Mutation.mapResult;
-import static io.matriarch.simulator.mutant.Mutation.replaceCall;
-import static io.matriarch.simulator.mutant.Mutation.skipCall;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.mapArgument;
+import static io.matriarch.simulator.mutation.Mutation.mapResult;
+import static io.matriarch.simulator.mutation.Mutation.replaceCall;
+import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.OperatorCommand;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
@@ -24,7 +27,7 @@ import java.util.List;
 final class QuorumMutants {
     private static final int MOST_SEEDS = 60;
 
-    private static final String RECORD = "protocol.cluster.StandbyRecord#";
+    private static final String RECORD = "protocol.leadership.StandbyRecord#";
     private static final String HOOKS = "simulator.mutant.QuorumHooks#";
 
     private QuorumMutants() {}
@@ -37,29 +40,29 @@ final class QuorumMutants {
                         scripted(1, 3, 30, new Fault.FsyncStalled(Target.STANDBY))
                                 .and(4, 8, 30, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        callYields("agent.Reporting#isDetachedInEpoch", "agent.StepContext#isEpochPersisted", TRUE),
+                        callYields("agent.rules.Reporting#isDetachedInEpoch", "agent.rules.StepContext#isEpochPersisted", TRUE),
                         mapArgument(
-                                "agent.Reporting#build", "protocol.agent.AgentReport#<init>", 9, HOOKS + "theNewest")),
+                                "agent.rules.Reporting#build", "protocol.report.AgentReport#<init>", 9, HOOKS + "theNewest")),
                 mutant(
                         "pledged-and-still-receiving",
                         "a standby reports that it has detached while it still receives WAL from the old primary",
                         drawn("machine-stalled"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        callYields("agent.Reporting#isDetachedInEpoch", "agent.ServerView#detached", TRUE),
-                        callYields("agent.Reporting#isDetachedInEpoch", "agent.RunningWork#isIdle", TRUE)),
+                        callYields("agent.rules.Reporting#isDetachedInEpoch", "agent.rules.ServerView#detached", TRUE),
+                        callYields("agent.rules.Reporting#isDetachedInEpoch", "agent.state.RunningWork#isIdle", TRUE)),
                 mutant(
                         "position-from-before-the-pledge",
                         "a detached standby reports the WAL position that it had before detaching",
                         // The primary is alive and takes writes.
                         scripted(2, 40, 0, new Fault.ForcedFailover()),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        skipCall("agent.ServerViewUpdater#done", "protocol.agent.PostgresReport#withoutPosition")),
+                        skipCall("agent.rules.ServerViewUpdater#done", "protocol.report.PostgresReport#withoutPosition")),
                 mutant(
                         "told-before-it-is-recorded",
                         "synchronous_standby_names changes before etcd records the new set",
                         aStandbyComesAndGoes(),
                         Invariant.LOSS_WITHIN_RPO,
-                        replaceCall("agent.SyncStandbyRules#pursue", "agent.LeaseRules#record", HOOKS + "tellFirst")),
+                        replaceCall("agent.rules.SyncStandbyRules#pursue", "agent.rules.LeaseRules#record", HOOKS + "tellFirst")),
                 mutant(
                         "former-sets-struck-at-once",
                         "former synchronous standby sets are dropped as soon as a new set is recorded",
@@ -71,7 +74,7 @@ final class QuorumMutants {
                         "former synchronous standby sets are never dropped, so every failover depends on them",
                         scripted(1, 5, 30, new Fault.HostCrashed(Target.STANDBY)),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("agent.SyncStandbyRules#isFlushedByQuorum", FALSE)),
+                        alwaysReturn("agent.rules.SyncStandbyRules#isFlushedByQuorum", FALSE)),
                 mutant(
                         "nothing-inherited",
                         "a new primary does not inherit the synchronous standby sets of the old one",
@@ -83,45 +86,45 @@ final class QuorumMutants {
                         "a new primary drops the old primary's synchronous standby sets without confirmation",
                         fromCorpus("next-leader-lost-too"),
                         Invariant.LOSS_WITHIN_RPO,
-                        callYields("lease.LeaseProtocol#record", "java.util.Optional#isPresent", TRUE),
-                        callYields("lease.LeaseProtocol#record", "java.util.Optional#equals", TRUE)),
+                        callYields("etcd.lease.LeaseProtocol#record", "java.util.Optional#isPresent", TRUE),
+                        callYields("etcd.lease.LeaseProtocol#record", "java.util.Optional#equals", TRUE)),
                 mutant(
                         "others-have-it-too",
                         "every detached standby is assumed to have all WAL of the new primary",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
-                        callYields("failover.DetachedStandbys#withSameWal", "failover.DetachedStandbys$Position#equals", TRUE)),
+                        callYields("core.failover.DetachedStandbys#withSameWal", "core.failover.DetachedStandbys$Position#equals", TRUE)),
                 mutant(
                         "no-barrier",
                         "a former synchronous standby set is dropped before the new set has caught up",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.SyncStandbyRules#isFlushedByQuorum", TRUE)),
+                        alwaysReturn("agent.rules.SyncStandbyRules#isFlushedByQuorum", TRUE)),
                 mutant(
                         "not-every-process-has-heard",
                         "a former synchronous standby set is dropped while a WAL sender still uses it",
                         aProcessKnowsTooLittle(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.SyncStandbyRules#haveAllReloaded", TRUE)),
+                        alwaysReturn("agent.rules.SyncStandbyRules#haveAllReloaded", TRUE)),
                 mutant(
                         "stale-senders-never-matter",
                         "WAL senders that have not reloaded are ignored although more standbys have to acknowledge",
                         aProcessKnowsTooLittle(),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.SyncStandbyRules#needsMoreThanBefore", FALSE)),
+                        alwaysReturn("agent.rules.SyncStandbyRules#needsMoreThanBefore", FALSE)),
                 mutant(
                         "barrier-before-the-last-has-heard",
                         "commits that a WAL sender released under a former synchronous standby set are not waited for",
                         aStaleWalSenderReleasesACommitAndExits(),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(
-                                "agent.SyncStandbyRules#completeChange", "agent.SyncStandbyState#reloaded", 0, HOOKS + "theBarrier")),
+                                "agent.rules.SyncStandbyRules#completeChange", "agent.state.SyncStandbyState#reloaded", 0, HOOKS + "theBarrier")),
                 mutant(
                         "nobody-counts-by-both",
                         "the record ignores that a WAL sender may combine the quorum size of one set with the members of another",
                         aProcessKnowsTooLittle(),
                         Invariant.LOSS_WITHIN_RPO,
-                        replaceCall(RECORD + "towards", "protocol.cluster.StandbySet#leastOf", HOOKS + "theFirst")),
+                        replaceCall(RECORD + "towards", "protocol.leadership.StandbySet#leastOf", HOOKS + "theFirst")),
                 mutant(
                         "former-sets-not-counted",
                         "a failover detaches only the current synchronous standby set",
@@ -134,21 +137,21 @@ final class QuorumMutants {
                         aStandbyIsCountedAgainWhileEtcdIsAway(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         replaceCall(
-                                "lease.LeadershipRule#mayTake",
-                                "lease.LeaderSnapshot#standbysRevision",
+                                "etcd.lease.LeadershipRule#mayTake",
+                                "etcd.lease.LeaderSnapshot#standbysRevision",
                                 HOOKS + "asCounted")),
                 mutant(
                         "one-pledge-too-few",
                         "detaching n-k of n synchronous standbys counts as enough",
                         drawn("host-crashed"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        mapResult("protocol.cluster.StandbySet#detachmentsNeeded", HOOKS + "oneLess")),
+                        mapResult("protocol.leadership.StandbySet#detachmentsNeeded", HOOKS + "oneLess")),
                 mutant(
                         "the-gone-are-counted",
                         "a failed standby stays in the synchronous standby set, and a failover depends on it",
                         drawn("host-crashed"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("cluster.SyncStandbyChoice#there", "cluster.SyncStandbyChoice#isAbsent", FALSE)),
+                        callYields("core.replication.SyncStandbyChoice#there", "core.replication.SyncStandbyChoice#isAbsent", FALSE)),
                 mutant(
                         "stopped-leader-succeeded-by-less",
                         "once a stopped primary has persisted the new epoch, a detached standby with less WAL is promoted",
@@ -157,13 +160,13 @@ final class QuorumMutants {
                                 .and(2.1, 2.1, 40, new Fault.CutFromOrchestrators(Target.CANDIDATE))
                                 .and(2.2, 2.7, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("failover.DetachedStandbys#hasAllWal", TRUE)),
+                        alwaysReturn("core.failover.DetachedStandbys#hasAllWal", TRUE)),
                 mutant(
                         "counted-without-a-pledge",
                         "a standby counts as detached as soon as it is asked to detach",
                         drawn("host-crashed"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("failover.DetachedStandbys#hasDetached", TRUE)),
+                        alwaysReturn("core.failover.DetachedStandbys#hasDetached", TRUE)),
                 mutant(
                         "pledge-of-an-earlier-epoch",
                         "a standby that detached for an earlier epoch counts as detached for the current one",
@@ -172,14 +175,14 @@ final class QuorumMutants {
                                 .and(4, 4, 0, new Fault.PostmasterKilled(Target.LEADER))
                                 .and(4.05, 4.3, 20, new Fault.CutFromOrchestrators(Target.LEADER)),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        callYields("failover.DetachedStandbys#hasDetached", "protocol.id.Epoch#isBefore", FALSE)),
+                        callYields("core.failover.DetachedStandbys#hasDetached", "protocol.id.Epoch#isBefore", FALSE)),
                 mutant(
                         "timeline-of-the-pledged-ignored",
                         "the detached standby with the highest LSN is promoted, regardless of its timeline",
                         aStandbyStaysWithTheOldLeader(),
                         Invariant.THE_BEST_IS_PROMOTED,
                         replaceCall(
-                                "failover.DetachedStandbys$Position#compareTo",
+                                "core.failover.DetachedStandbys$Position#compareTo",
                                 "java.util.Comparator#compare",
                                 HOOKS + "byPositionAlone")),
                 mutant(
@@ -188,31 +191,31 @@ final class QuorumMutants {
                         // The next primary has to be started first.
                         scripted(2, 6, 0, new Fault.PostmasterKilled(Target.ALL)),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("agent.SyncStandbyRules#mayAcceptWrites", TRUE),
-                        callYields("agent.StepContext#begin", "agent.StepContext#appliesRecordedSet", TRUE)),
+                        alwaysReturn("agent.rules.SyncStandbyRules#mayAcceptWrites", TRUE),
+                        callYields("agent.rules.StepContext#begin", "agent.rules.StepContext#appliesRecordedSet", TRUE)),
                 mutant(
                         "least-advanced-of-the-pledged",
                         "the detached standby with the least WAL is promoted",
                         aLaggardRemains(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        replaceCall("failover.DetachedStandbys#bestOf", "java.util.stream.Stream#max", HOOKS + "least"),
+                        replaceCall("core.failover.DetachedStandbys#bestOf", "java.util.stream.Stream#max", HOOKS + "least"),
                         replaceCall(
-                                "failover.DetachedStandbys#bestOf",
-                                "failover.DetachedStandbys#noFurtherThan",
+                                "core.failover.DetachedStandbys#bestOf",
+                                "core.failover.DetachedStandbys#noFurtherThan",
                                 HOOKS + "allThatPledged")),
                 mutant(
                         "name-without-epoch",
                         "a standby uses the same application_name in every epoch",
                         drawn("node-cut-off"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        replaceCall("protocol.agent.StandbyName#of", "java.util.Optional#map", HOOKS + "withoutEpoch"),
-                        callYields("agent.SyncStandbyRules#linksOfEpoch", "java.lang.String#endsWith", TRUE)),
+                        replaceCall("protocol.leadership.StandbyName#of", "java.util.Optional#map", HOOKS + "withoutEpoch"),
+                        callYields("agent.rules.SyncStandbyRules#linksOfEpoch", "java.lang.String#endsWith", TRUE)),
                 mutant(
                         "vouched-for-while-it-may-count-nobody",
                         "standby acknowledgements extend the write deadline while the empty synchronous standby set is still in force",
                         aLeaderThatHasOnlyBegunToCount(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        callYields("agent.Heartbeat#syncStandbys", "java.util.List#contains", FALSE)),
+                        callYields("agent.rules.Heartbeat#syncStandbys", "java.util.List#contains", FALSE)),
                 mutant(
                         "canary-counts-from-its-answer",
                         "the write deadline is counted from the acknowledgement of a heartbeat write instead of its start",
@@ -220,8 +223,8 @@ final class QuorumMutants {
                         inQuorumMode(scripted(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
-                                "agent.Heartbeat#ended",
-                                "agent.Heartbeat#extendDeadline",
+                                "agent.rules.Heartbeat#ended",
+                                "agent.rules.Heartbeat#extendDeadline",
                                 2,
                                 "simulator.mutant.LeaseHooks#whenAnswered")),
                 mutant(
@@ -230,19 +233,19 @@ final class QuorumMutants {
                         scripted(1, 2, 40, new Fault.HostCrashed(Target.STANDBY))
                                 .and(3, 4, 40, new Fault.HostCrashed(Target.CANDIDATE)),
                         Invariant.LOSS_WITHIN_RPO,
-                        callYields("cluster.SyncStandbyChoice#event", "protocol.cluster.StandbySet#isEmpty", FALSE)),
+                        callYields("core.replication.SyncStandbyChoice#event", "protocol.leadership.StandbySet#isEmpty", FALSE)),
                 mutant(
                         "always-strict",
                         "commits wait for a lost standby although pg_sync_strict is false",
                         fromCorpus("all-standbys-lost-unattended"),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        alwaysReturn("cluster.SyncStandbyChoice#mayCommitAlone", FALSE)),
+                        alwaysReturn("core.replication.SyncStandbyChoice#mayCommitAlone", FALSE)),
                 mutant(
                         "empty-set-is-detached",
                         "a standby is promoted although the primary has committed without it",
                         fromCorpus("primary-lost-while-alone"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("protocol.cluster.StandbySet#isFencedBy", TRUE)),
+                        alwaysReturn("protocol.leadership.StandbySet#isFencedBy", TRUE)),
                 mutant(
                         "one-byte-may-be-lost",
                         "pg_rpo 0 is treated as 1, so replication is asynchronous",
@@ -254,7 +257,7 @@ final class QuorumMutants {
                         "all timeouts are derived from a pg_rto of 60 s",
                         drawn("host-crashed"),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        callYields("failover.Timings#derive", "java.time.Duration#toSeconds", new Constant.Whole(60))),
+                        callYields("core.observation.Timings#derive", "java.time.Duration#toSeconds", new Constant.Whole(60))),
                 mutant(
                         "nosync-acknowledges",
                         "commits wait for a standby that is tagged nosync",
@@ -267,7 +270,7 @@ final class QuorumMutants {
                         new FaultScenario.OfSize(3, new FaultScenario.WithOneOffline(drawn("host-crashed"))),
                         Invariant.CONVERGES_AFTER_HEALING,
                         callYields(
-                                "protocol.cluster.ClusterState#standbysOf",
+                                "protocol.state.ClusterState#standbysOf",
                                 "protocol.spec.InstanceSpec#mayBePromoted",
                                 TRUE)),
                 mutant(
@@ -275,9 +278,9 @@ final class QuorumMutants {
                         "a primary that the orchestrator cannot reach is replaced although standbys receive its WAL",
                         scripted(1, 10, 30, new Fault.CutFromOrchestrators(Target.LEADER)),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        alwaysReturn("failover.SynchronousStandbys#witnesses", EMPTY_LIST),
-                        alwaysReturn("failover.QuorumFailover#isGone", TRUE),
-                        alwaysReturn("failover.FailureScore#isEnough", TRUE)));
+                        alwaysReturn("core.failover.SynchronousStandbys#witnesses", EMPTY_LIST),
+                        alwaysReturn("core.failover.QuorumFailover#isGone", TRUE),
+                        alwaysReturn("core.failover.FailureScore#isEnough", TRUE)));
     }
 
     /**

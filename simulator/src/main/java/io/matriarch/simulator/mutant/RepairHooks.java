@@ -1,11 +1,12 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.agent.PersistedState;
-import io.matriarch.agent.ServerWork;
+
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.internal.discard.DiscardableWal;
+import io.matriarch.protocol.wal.DiscardableWal;
 
 /** Hooks that plant bugs in the rejoin of standbys. */
 public final class RepairHooks {
@@ -41,7 +42,7 @@ public final class RepairHooks {
     public static void copyAtFirstOnly(Object turn, Upstream leader) {
         var pledge = (PersistedState) PrivateAccess.value(turn, "persisted");
         if (pledge.accepted().value() == 1) {
-            PrivateAccess.callStatic(turn, "io.matriarch.agent.Following", "cloneWhenDue", turn, leader);
+            PrivateAccess.callStatic(turn, "io.matriarch.agent.rules.Following", "cloneWhenDue", turn, leader);
         }
     }
 

@@ -1,17 +1,19 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.EMPTY;
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.TRUE;
-import static io.matriarch.simulator.mutant.Constants.ZERO;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
+import static io.matriarch.simulator.mutation.Constants.ZERO;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
-import static io.matriarch.simulator.mutant.Mutation.mapArgument;
-import static io.matriarch.simulator.mutant.Mutation.replaceCall;
-import static io.matriarch.simulator.mutant.Mutation.skipCall;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.mapArgument;
+import static io.matriarch.simulator.mutation.Mutation.replaceCall;
+import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
@@ -33,49 +35,49 @@ final class RepairMutants {
                         "a server with diverged WAL is started as a standby without a rewind",
                         scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        mapArgument("agent.Following#start", "agent.Rebuilding#begin", 1, HOOKS + "asItIs")),
+                        mapArgument("agent.rules.Following#start", "agent.rules.Rebuilding#begin", 1, HOOKS + "asItIs")),
                 repair(
                         "copied-without-need",
                         "a server with diverged WAL is cloned although a rewind would suffice",
                         scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.NO_FLAPPING,
-                        mapArgument("agent.Following#start", "agent.Rebuilding#begin", 1, HOOKS + "aCopy")),
+                        mapArgument("agent.rules.Following#start", "agent.rules.Rebuilding#begin", 1, HOOKS + "aCopy")),
                 repair(
                         "promoted-on-received-wal",
                         "a standby is promoted before it has replayed what the decision relied on",
                         drawn("storage"),
                         Invariant.READABLE_COMMITS_SURVIVE,
-                        alwaysReturn("agent.ReplayGate#isPassed", TRUE)),
+                        alwaysReturn("agent.rules.ReplayGate#isPassed", TRUE)),
                 repair(
                         "better-copy-overwritten",
                         "a standby is cloned from a primary that has lost WAL of its own",
                         fromCorpus("primary-boots-from-an-older-copy"),
                         Invariant.READABLE_COMMITS_SURVIVE,
-                        alwaysReturn("protocol.internal.DiscardedWal#beyondDecision", FALSE)),
+                        alwaysReturn("protocol.wal.DiscardedWal#beyondDecision", FALSE)),
                 repair(
                         "primary-started-unverified",
                         "a primary is started although its recovery will end early",
                         drawn("storage"),
                         Invariant.READABLE_COMMITS_SURVIVE,
-                        alwaysReturn("agent.WalIntegrity#mayStartPrimary", TRUE)),
+                        alwaysReturn("agent.rules.WalIntegrity#mayStartPrimary", TRUE)),
                 repair(
                         "timeline-number-shared",
                         "a candidate takes the next timeline number that is unused on its own server",
                         fromCorpus("ahead-on-another-fork"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
-                        alwaysReturn("cluster.Assignments#leastTimeline", EMPTY)),
+                        alwaysReturn("core.cluster.Assignments#leastTimeline", EMPTY)),
                 repair(
                         "empty-database-for-lost-data",
                         "a primary whose data directory is missing runs initdb",
                         fromCorpus("leader-comes-back-without-its-data"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
-                        callYields("agent.Leading#initialize", "protocol.agent.Assignment$Lead#mayInitialize", TRUE)),
+                        callYields("agent.rules.Leading#initialize", "protocol.agent.Assignment$Lead#mayInitialize", TRUE)),
                 repair(
                         "data-of-another-cluster",
                         "a primary starts on the data directory of another cluster",
                         fromCorpus("volume-of-another-cluster-leader"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
-                        alwaysReturn("agent.ServerView#isForeignTo", FALSE)),
+                        alwaysReturn("agent.rules.ServerView#isForeignTo", FALSE)),
                 repair(
                         "failures-never-forgotten",
                         "a standby's failure count is not reset when it streams again",
@@ -85,15 +87,15 @@ final class RepairMutants {
                                 .and(22, 23, 0, new Fault.PostmasterKilled(Target.STANDBY))
                                 .and(29, 30, 0, new Fault.PostmasterKilled(Target.STANDBY)),
                         Invariant.NO_FLAPPING,
-                        skipCall("agent.RejoinProgress#streams", "agent.RejoinProgress#reset")),
+                        skipCall("agent.rules.RejoinProgress#streams", "agent.rules.RejoinProgress#reset")),
                 repair(
                         "fit-not-checked",
                         "a data directory on an old timeline is assumed to be able to stream",
                         scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
-                                "agent.ServerTasks#workEnded",
-                                "agent.RejoinProgress#compared",
+                                "agent.rules.ServerTasks#workEnded",
+                                "agent.rules.RejoinProgress#compared",
                                 2,
                                 HOOKS + "anythingFits")),
                 repair(
@@ -102,8 +104,8 @@ final class RepairMutants {
                         drawn("host-crashed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
-                                "agent.Leading#asPrimary", "agent.ServerView#converged", HOOKS + "alwaysAfterTheFirst"),
-                        callYields("agent.Following#stream", "agent.ServerView#converged", TRUE)),
+                                "agent.rules.Leading#asPrimary", "agent.rules.ServerView#converged", HOOKS + "alwaysAfterTheFirst"),
+                        callYields("agent.rules.Following#stream", "agent.rules.ServerView#converged", TRUE)),
                 repair(
                         "wal-kept-for-who-streams-from-another",
                         "a primary retains WAL indefinitely for a cascading standby",
@@ -116,8 +118,8 @@ final class RepairMutants {
                         fromCorpus("relay-replaced-after-a-promotion-by-hand"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         callYields(
-                                "cluster.internal.common.CascadingReplication#directUntilUpstreamStreams",
-                                "failover.NodeView#hasStreamedFrom",
+                                "core.observation.CascadingReplication#directUntilUpstreamStreams",
+                                "core.observation.NodeView#hasStreamedFrom",
                                 TRUE)),
                 repair(
                         "wal-not-kept-for-the-absent",
@@ -125,36 +127,36 @@ final class RepairMutants {
                         drawn("host-crashed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
-                                "agent.Leading#asPrimary",
-                                "agent.ServerView#converged",
+                                "agent.rules.Leading#asPrimary",
+                                "agent.rules.ServerView#converged",
                                 HOOKS + "alwaysAfterTheFirst")),
                 repair(
                         "standby-without-slots",
                         "a standby has no replication slots for the others to use after its promotion",
                         drawn("calm"),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        callYields("agent.Following#stream", "agent.ServerView#converged", TRUE)),
+                        callYields("agent.rules.Following#stream", "agent.rules.ServerView#converged", TRUE)),
                 repair(
                         "replaced-data-deleted-at-once",
                         "the old data directory is deleted before its replacement streams",
                         drawn("reinit"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
-                        callYields("agent.Following#stream", "agent.Following#isStreamingFrom", TRUE)),
+                        callYields("agent.rules.Following#stream", "agent.rules.Following#isStreamingFrom", TRUE)),
                 repair(
                         "never-copied",
                         "a failed rewind is never followed by a clone",
                         scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER))
                                 .and(1, 1, 60, new Fault.RewindFails(Target.ALL)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        replaceCall("agent.Following#fromStopped", "agent.Following#cloneWhenDue", HOOKS + "copyAtFirstOnly")),
+                        replaceCall("agent.rules.Following#fromStopped", "agent.rules.Following#cloneWhenDue", HOOKS + "copyAtFirstOnly")),
                 repair(
                         "removed-wal-awaited",
                         "a standby keeps requesting WAL that the primary has removed",
                         drawn("wal-removed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         mapArgument(
-                                "agent.ServerTasks#workEnded",
-                                "agent.RejoinProgress#compared",
+                                "agent.rules.ServerTasks#workEnded",
+                                "agent.rules.RejoinProgress#compared",
                                 2,
                                 HOOKS + "walIsNeverRemoved")),
                 stability(
@@ -162,35 +164,35 @@ final class RepairMutants {
                         "a new primary is switched over again immediately because its disk is also filling up",
                         fromCorpus("disks-run-full-one-after-the-other"),
                         Invariant.NO_FLAPPING,
-                        callYields("cluster.DiskFullSwitchover#isDue", "java.time.Instant#isBefore", FALSE)),
+                        callYields("core.disk.DiskFullSwitchover#isDue", "java.time.Instant#isBefore", FALSE)),
                 stability(
                         "handed-over-to-nobody-better",
                         "a primary that is low on disk space is switched over to a standby with no more free space",
                         fromCorpus("no-room-anywhere"),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        alwaysReturn("cluster.DiskFullSwitchover#hasSpace", TRUE)),
+                        alwaysReturn("core.disk.DiskFullSwitchover#hasSpace", TRUE)),
                 stability(
                         "no-back-off",
                         "failed operations are retried immediately and indefinitely",
                         drawn("disk-full"),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("agent.StepContext#mayTry", TRUE)),
+                        alwaysReturn("agent.rules.StepContext#mayTry", TRUE)),
                 stability(
                         "one-missed-heartbeat",
                         "a slightly late report marks an agent as unreachable",
                         drawn("calm"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         replaceCall(
-                                "failover.LeaderCondition#of",
-                                "failover.NodeView#contact",
+                                "core.failover.LeaderCondition#of",
+                                "core.observation.NodeView#contact",
                                 "simulator.mutant.OrchestratorHooks#lostWhenLate"),
-                        callYields("failover.LeaderCondition#whenDetached", "failover.Timings#silence", ZERO)),
+                        callYields("core.failover.LeaderCondition#whenDetached", "core.observation.Timings#silence", ZERO)),
                 stability(
                         "lost-at-once",
                         "a brief interruption of streaming marks a standby as unavailable",
                         drawn("replication-broken"),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("cluster.internal.common.MembershipProgress#hasStoppedStreaming", TRUE)),
+                        alwaysReturn("core.replication.MembershipProgress#hasStoppedStreaming", TRUE)),
                 stability(
                         "restarted-for-ever",
                         "a primary that fails to start is restarted indefinitely and never replaced",
@@ -198,7 +200,7 @@ final class RepairMutants {
                                 .and(4, 4, 34, new Fault.DiskFull(Target.LEADER))
                                 .and(4.2, 5, 0, new Fault.PostmasterKilled(Target.LEADER)),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("protocol.cluster.Suspicion#restartOrdered", FALSE)),
+                        alwaysReturn("protocol.leadership.Suspicion#restartOrdered", FALSE)),
                 repair(
                         "copy-acts-as-the-member",
                         "an agent starts on a machine that lacks the member's address",
@@ -222,31 +224,31 @@ final class RepairMutants {
                         "an instance counts as removed before its server has stopped",
                         drawn("calm"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.TaskProgress#mayBeRemoved", TRUE)),
+                        alwaysReturn("core.instance.TaskProgress#mayBeRemoved", TRUE)),
                 stability(
                         "last-standby-taken",
                         "a standby is restarted for a parameter change while no other standby is streaming",
                         fromCorpus("parameters-leave-a-standby"),
                         Invariant.NO_OPERATION_STUCK,
-                        alwaysReturn("cluster.internal.rollout.RolloutProgress#isEnoughWithout", TRUE)),
+                        alwaysReturn("core.rollout.RolloutProgress#isEnoughWithout", TRUE)),
                 stability(
                         "absence-untold",
                         "a standby whose host is down is never recorded as unavailable",
                         scripted(1, 2, 30, new Fault.HostCrashed(Target.STANDBY)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        alwaysReturn("cluster.internal.common.MembershipProgress#hasStoppedStreaming", FALSE)),
+                        alwaysReturn("core.replication.MembershipProgress#hasStoppedStreaming", FALSE)),
                 stability(
                         "gives-way-to-the-absent",
                         "a primary is demoted for a switchover whose candidate has become unavailable",
                         fromCorpus("successor-gone-before-the-leader-stops"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("cluster.SwitchoverProgress#onPreparation", "cluster.Streaming#isConfirmedNow", TRUE)),
+                        callYields("core.leadership.SwitchoverProgress#onPreparation", "core.observation.Streaming#isConfirmedNow", TRUE)),
                 stability(
                         "refusal-repeated",
                         "the same refusal is journaled repeatedly",
                         scripted(1, 10, 32, new Fault.HostCrashed(Target.ALL)),
                         Invariant.NO_FLAPPING,
-                        alwaysReturn("cluster.ClusterReactions#isUnrecorded", TRUE)));
+                        alwaysReturn("core.cluster.ClusterReactions#isUnrecorded", TRUE)));
     }
 
     private static Mutant repair(

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import java.time.Duration;

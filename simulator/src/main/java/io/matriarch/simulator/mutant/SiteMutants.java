@@ -1,7 +1,10 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
+
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.OperatorCommand;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
@@ -20,8 +23,8 @@ final class SiteMutants {
                         OperatorCommand.SITE_TOKEN,
                         Invariant.LOSS_WITHIN_RPO,
                         Mutation.alwaysReturn(SITE + "SiteView#hasReached", Constants.TRUE),
-                        Mutation.alwaysReturn("agent.Leading#lacksWal", Constants.FALSE),
-                        Mutation.alwaysReturn("agent.ReplayGate#isPassed", Constants.TRUE)),
+                        Mutation.alwaysReturn("agent.rules.Leading#lacksWal", Constants.FALSE),
+                        Mutation.alwaysReturn("agent.rules.ReplayGate#isPassed", Constants.TRUE)),
                 mutant(
                         "site-resumes-without-a-refusal",
                         "a demoted site becomes writable again although its token was not refused",
@@ -40,21 +43,21 @@ final class SiteMutants {
                         "a site goes on writing after it has seen the other promoted",
                         OperatorCommand.SITE_DISASTER,
                         Invariant.ONE_WRITABLE_SITE,
-                        Mutation.alwaysReturn("protocol.internal.site.SiteRecord#supersedes", Constants.FALSE)),
+                        Mutation.alwaysReturn("protocol.site.SiteRecord#supersedes", Constants.FALSE)),
                 mutant(
                         "site-waits-for-its-lost-leader",
                         "the standbys of a returning site do not start without their leader",
                         OperatorCommand.SITE_DISASTER,
                         Invariant.NO_OPERATION_STUCK,
-                        Mutation.alwaysReturn("agent.SiteLink#startsWithoutLeader", Constants.FALSE)),
+                        Mutation.alwaysReturn("agent.rules.SiteLink#startsWithoutLeader", Constants.FALSE)),
                 mutant(
                         "sites-share-a-timeline",
                         "a forced promotion takes a timeline number that the lost site has used",
                         OperatorCommand.SITE_DISASTER,
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
                         Mutation.callYields(
-                                "protocol.cluster.TimelineNumbers#after",
-                                "protocol.event.SiteRoleChanged#spentTimeline",
+                                "protocol.state.TimelineNumbers#after",
+                                "protocol.event.SiteEvents$SiteRoleChanged#spentTimeline",
                                 Constants.EMPTY)),
                 new Mutant(
                         "site-promoted-with-a-late-checkpointer",
@@ -62,9 +65,9 @@ final class SiteMutants {
                         "a standby leader is promoted before its checkpointer has turned synchronous replication on",
                         List.of(
                                 Mutation.skipCall(
-                                        "agent.StandbyLeading#pursue", "agent.SyncStandbyRules#prepareForSiteSwitch"),
+                                        "agent.rules.StandbyLeading#pursue", "agent.rules.SyncStandbyRules#prepareForSiteSwitch"),
                                 Mutation.callYields(
-                                        "agent.SyncStandbyRules#apply", "java.util.List#contains", Constants.TRUE)),
+                                        "agent.rules.SyncStandbyRules#apply", "java.util.List#contains", Constants.TRUE)),
                         new FaultScenario.InQuorumMode(new FaultScenario.OfSize(
                                 3, FaultScenario.scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_SWITCHOVER)))),
                         Invariant.LOSS_WITHIN_RPO,
@@ -75,8 +78,8 @@ final class SiteMutants {
                         OperatorCommand.SITE_TOKEN,
                         Invariant.NO_OPERATION_STUCK,
                         Mutation.callYields(
-                                "protocol.internal.site.SitePair#inForce",
-                                "protocol.internal.site.SiteRecord#generation",
+                                "protocol.state.SitePair#inForce",
+                                "protocol.site.SiteRecord#generation",
                                 Constants.NONE)));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;

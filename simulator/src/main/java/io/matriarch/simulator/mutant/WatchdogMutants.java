@@ -1,18 +1,22 @@
 package io.matriarch.simulator.mutant;
 
-import static io.matriarch.simulator.mutant.Constants.FALSE;
-import static io.matriarch.simulator.mutant.Constants.TRUE;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
+
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
-import static io.matriarch.simulator.mutant.Mutation.alwaysReturn;
-import static io.matriarch.simulator.mutant.Mutation.callYields;
-import static io.matriarch.simulator.mutant.Mutation.mapArgument;
-import static io.matriarch.simulator.mutant.Mutation.skipCall;
+import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
+import static io.matriarch.simulator.mutation.Mutation.callYields;
+import static io.matriarch.simulator.mutation.Mutation.mapArgument;
+import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.OperatorCommand;
 import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,10 +25,10 @@ import java.util.stream.Stream;
 final class WatchdogMutants {
 
     private static final int MOST_SEEDS = 60;
-    private static final String RULE = "agent.deadman.internal.WatchdogRule#";
-    private static final String DEADLINE = "agent.WriteDeadline#";
-    private static final String ISOLATION = "agent.Isolation#";
-    private static final String DELAY = "failover.DelayedFailover#";
+    private static final String RULE = "agent.deadman.WatchdogRule#";
+    private static final String DEADLINE = "agent.rules.WriteDeadline#";
+    private static final String ISOLATION = "agent.rules.Isolation#";
+    private static final String DELAY = "core.failover.DelayedFailover#";
     private static final Invariant EARLY = Invariant.ISOLATED_PRIMARIES_FREEZE;
     private static final Invariant HARM = Invariant.POSTMASTERS_OUTLIVE_OUR_FAULTS;
     private static final Invariant UNFENCED = Invariant.WRITABLE_ONLY_UNDER_AUTHORITY;
@@ -66,7 +70,7 @@ final class WatchdogMutants {
                         "a frozen primary is replaced as soon as its lease has expired",
                         shortAbsence,
                         HARM,
-                        alwaysReturn("failover.SilentAgent#isFrozenTooLong", TRUE)),
+                        alwaysReturn("core.failover.SilentAgent#isFrozenTooLong", TRUE)),
                 mutant(
                         "frozen-for-ever",
                         "the watchdog process never kills a frozen server",
@@ -78,14 +82,14 @@ final class WatchdogMutants {
                         "a frozen primary is killed although its cluster is paused",
                         scripted(1, 1, 55, new Fault.Pause()).and(5, 5, 39, new Fault.AgentBroken(Target.LEADER)),
                         HARM,
-                        callYields(DEADLINE + "longestFreeze", "protocol.agent.AgentConfig#paused", Constants.EMPTY)),
+                        callYields(DEADLINE + "longestFreeze", "protocol.member.AgentConfig#paused", Constants.EMPTY)),
                 mutant(
                         "continued-and-not-killed",
                         "a frozen server runs on after another program's SIGCONT",
                         outOfReach.and(14, 24, 1, new Fault.PostmasterHung(Target.ALL)),
                         UNFENCED,
                         mapArgument(
-                                "simulator.world.node.VirtualWatchdog#serverContinued",
+                                "simulator.node.VirtualWatchdog#serverContinued",
                                 RULE + "at",
                                 2,
                                 "simulator.mutant.LeaseHooks#unnoticed")),
@@ -97,8 +101,8 @@ final class WatchdogMutants {
                                 .withoutFailsafe(),
                         UNFENCED,
                         mapArgument(
-                                "simulator.world.node.VirtualAgent#begin",
-                                "agent.AgentState#initial",
+                                "simulator.node.VirtualAgent#begin",
+                                "agent.rules.AgentState#initial",
                                 2,
                                 "simulator.mutant.LeaseHooks#resting")));
     }
@@ -110,13 +114,13 @@ final class WatchdogMutants {
                         "a primary is thawed before its agent has its epoch again",
                         scripted(2, 2, 25, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.NO_FLAPPING,
-                        callYields(DEADLINE + "mayThaw", "agent.StepContext#mayWriteIn", TRUE)),
+                        callYields(DEADLINE + "mayThaw", "agent.rules.StepContext#mayWriteIn", TRUE)),
                 mutant(
                         "thawed-without-the-other-site",
                         "a primary is thawed before the other site has been asked",
                         new FaultScenario.OfSize(3, scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER))),
                         Invariant.ONE_WRITABLE_SITE,
-                        alwaysReturn("agent.SiteLink#allowsThaw", TRUE)),
+                        alwaysReturn("agent.rules.SiteLink#allowsThaw", TRUE)),
                 mutant(
                         "thawed-by-an-emptied-etcd",
                         "an etcd that has lost its keys takes a frozen primary for one that still runs",
@@ -127,7 +131,7 @@ final class WatchdogMutants {
                         UNFENCED,
                         alwaysReturn(DEADLINE + "isUnproven", FALSE),
                         callYields(
-                                "agent.LeaseRules#leastRecorded", "protocol.agent.PostgresReport#isWritable", TRUE)));
+                                "agent.rules.LeaseRules#leastRecorded", "protocol.report.PostgresReport#isWritable", TRUE)));
     }
 
     private static List<Mutant> ofWaivers() {
@@ -146,7 +150,7 @@ final class WatchdogMutants {
                         "an agent that wakes freezes its primary before it has tried a heartbeat write",
                         allStall,
                         HARM,
-                        skipCall("agent.Heartbeat#discardPause", DEADLINE + "agentWoke")),
+                        skipCall("agent.rules.Heartbeat#discardPause", DEADLINE + "agentWoke")),
                 mutant(
                         "waived-with-the-empty-set",
                         "the watchdog process rests while the empty set is in force",
@@ -159,12 +163,12 @@ final class WatchdogMutants {
                         inQuorumMode(scripted(5, 5, 0, new Fault.DeadmanKilled(Target.LEADER))
                                 .and(5, 5.1, 10, new Fault.DurabilityChanged())),
                         UNFENCED,
-                        callYields("agent.SyncStandbyRules#pursue", DEADLINE + "isBeingArmed", FALSE)));
+                        callYields("agent.rules.SyncStandbyRules#pursue", DEADLINE + "isBeingArmed", FALSE)));
     }
 
     private static List<Mutant> ofWaiverLimits() {
-        var permission = "protocol.internal.sync.DeadlineWaiver#of";
-        var hasTwoSites = "protocol.internal.site.SitePair#isIn";
+        var permission = "protocol.state.DeadlineWaiver#of";
+        var hasTwoSites = "protocol.state.SitePair#isIn";
         return List.of(
                 mutant(
                         "only-member-has-a-deadline",
@@ -182,7 +186,7 @@ final class WatchdogMutants {
                         UNFENCED,
                         callYields(permission, "java.util.SortedMap#size", new Constant.Whole(1)),
                         callYields(DEADLINE + "waiver", "java.util.stream.Stream#allMatch", TRUE),
-                        alwaysReturn("cluster.internal.common.MembershipProgress#admitsCandidates", TRUE)),
+                        alwaysReturn("core.replication.MembershipProgress#admitsCandidates", TRUE)),
                 mutant(
                         "waived-in-a-pair-of-sites",
                         "a primary has no deadline although the other site can be promoted",
@@ -196,7 +200,7 @@ final class WatchdogMutants {
                         "a primary has no deadline although a Patroni can replace it",
                         inQuorumMode(scripted(1, 1, 0, new Fault.Command(OperatorCommand.ADOPT))),
                         UNFENCED,
-                        callYields(permission, "protocol.cluster.ClusterState#handover", Constants.EMPTY)),
+                        callYields(permission, "protocol.state.ClusterState#handover", Constants.EMPTY)),
                 mutant(
                         "waived-in-a-release",
                         "a primary keeps its waiver while its cluster is released to Patroni",
@@ -204,7 +208,7 @@ final class WatchdogMutants {
                         UNFENCED,
                         Mutation.replaceCall(
                                 permission,
-                                "protocol.cluster.ClusterState#handover",
+                                "protocol.state.ClusterState#handover",
                                 "simulator.mutant.LeaseHooks#onlyAnAdoption")),
                 mutant(
                         "waiver-trusted-by-an-emptied-etcd",
@@ -223,13 +227,13 @@ final class WatchdogMutants {
                         "a primary with a waiver acquires a later epoch before the watchdog process is armed",
                         FaultScenario.fromCorpus("later-epoch-waits-for-the-watchdog"),
                         UNFENCED,
-                        callYields("agent.LeaseRules#acquire", DEADLINE + "isBeingArmed", FALSE)),
+                        callYields("agent.rules.LeaseRules#acquire", DEADLINE + "isBeingArmed", FALSE)),
                 mutant(
                         "old-epoch-recorded-without-standbys",
                         "a primary whose standbys were detached records its epoch in an emptied etcd",
                         FaultScenario.fromCorpus("etcd-emptied-right-after-a-quorum-failover"),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        callYields("agent.LeaseRules#forgotten", "agent.Heartbeat#awaitsStandbys", FALSE)),
+                        callYields("agent.rules.LeaseRules#forgotten", "agent.rules.Heartbeat#awaitsStandbys", FALSE)),
                 mutant(
                         "frozen-through-a-later-epoch",
                         "a frozen primary is not killed when its agent accepts a later epoch",
@@ -258,7 +262,7 @@ final class WatchdogMutants {
                         "a primary that etcd answers is frozen early",
                         FaultScenario.fromCorpus("primary-reaches-only-etcd"),
                         EARLY,
-                        skipCall("agent.LeaseRules#answered", ISOLATION + "etcdAnswered")),
+                        skipCall("agent.rules.LeaseRules#answered", ISOLATION + "etcdAnswered")),
                 mutant(
                         "orchestrator-not-asked",
                         "a primary that an orchestrator would answer is frozen early",
@@ -282,8 +286,8 @@ final class WatchdogMutants {
                         "an agent that wakes freezes its primary by the probes from before its stall",
                         FaultScenario.fromCorpus("agent-stalls-during-a-blip"),
                         EARLY,
-                        callYields(ISOLATION + "hasFailedToReachMembers", "agent.StepContext#hasCome", FALSE),
-                        skipCall("agent.Heartbeat#discardPause", DEADLINE + "agentWoke")));
+                        callYields(ISOLATION + "hasFailedToReachMembers", "agent.rules.StepContext#hasCome", FALSE),
+                        skipCall("agent.rules.Heartbeat#discardPause", DEADLINE + "agentWoke")));
     }
 
     private static List<Mutant> ofBlips() {
@@ -341,7 +345,7 @@ final class WatchdogMutants {
                         "standbys pause between their probes of a primary that is waited for",
                         FaultScenario.fromCorpus("isolation-as-long-as-the-delay"),
                         EARLY,
-                        alwaysReturn("agent.PrimaryProbe#awaitsReturn", FALSE)));
+                        alwaysReturn("agent.rules.PrimaryProbe#awaitsReturn", FALSE)));
     }
 
     private static Mutant mutant(

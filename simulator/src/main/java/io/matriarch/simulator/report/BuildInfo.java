@@ -1,6 +1,7 @@
 package io.matriarch.simulator.report;
 
-import io.matriarch.runtime.internal.ClassPath;
+
+import io.matriarch.etcd.runtime.ClassPath;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.jar.JarFile;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.Arrays;

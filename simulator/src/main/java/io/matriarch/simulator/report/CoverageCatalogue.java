@@ -1,7 +1,8 @@
 package io.matriarch.simulator.report;
 
-import io.matriarch.agent.ServerWork;
-import io.matriarch.node.NodeConnector.FenceOutcome;
+
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
 /** The names of all branches that trials can take, so that a report can list those never taken. */
 final class CoverageCatalogue {
 
-    /** Why {@link io.matriarch.failover.FailoverPolicy} waits, and refuses. That it asks standbys is not recorded, so it is not here. */
+    /** Why {@link io.matriarch.core.failover.FailoverPolicy} waits, and refuses. That it asks standbys is not recorded, so it is not here. */
     static final List<String> POLICY = List.of(
             "wait etcd-unreachable",
             "wait fencing",

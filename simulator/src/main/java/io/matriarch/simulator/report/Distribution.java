@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import java.util.ArrayList;
 import java.util.List;
 

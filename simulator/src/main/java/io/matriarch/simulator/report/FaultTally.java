@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 /** The outages and losses after one kind of fault. */
 final class FaultTally {
 

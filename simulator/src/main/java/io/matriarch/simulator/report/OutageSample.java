@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import io.matriarch.simulator.sla.Outage;
 import java.time.Duration;
 import java.util.ArrayList;

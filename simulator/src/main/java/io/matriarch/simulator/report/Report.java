@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;

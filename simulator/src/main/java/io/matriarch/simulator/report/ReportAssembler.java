@@ -1,6 +1,7 @@
 package io.matriarch.simulator.report;
 
-import io.matriarch.failover.Timings;
+
+import io.matriarch.core.observation.Timings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.report.Report.Determinism;

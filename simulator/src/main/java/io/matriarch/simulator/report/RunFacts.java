@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 /**
  * The options and the duration of a run.
  *

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import io.matriarch.simulator.report.Report.Status;
 import io.matriarch.simulator.sla.Outages;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import io.matriarch.simulator.sla.Outages;
 import java.util.SortedMap;
 import io.matriarch.simulator.fault.FaultKind;

@@ -1,8 +1,9 @@
 package io.matriarch.simulator.report;
 
+
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.Profile;
-import io.matriarch.simulator.fault.internal.SyncLayout;
+import io.matriarch.simulator.fault.SyncLayout;
 import io.matriarch.simulator.report.Report.Figure;
 import io.matriarch.simulator.report.Report.Status;
 import java.time.Duration;

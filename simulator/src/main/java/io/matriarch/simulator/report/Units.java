@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.report.Report.Status;

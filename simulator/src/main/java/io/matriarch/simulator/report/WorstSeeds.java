@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;

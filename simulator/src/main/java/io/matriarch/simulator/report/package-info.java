@@ -1,9 +1,4 @@
-/**
- * Figures of many trials, for people and programs: a summary in a terminal, JSON, and one page of HTML that needs nothing but
- * itself. It counts and shows; what is an outage, a loss or a violation was decided before.
- *
- * <p>Open {@link io.matriarch.simulator.report.Report} first.
- */
+/** Sums up trials into the report, its JSON and its terminal summary. It runs no trial. Start with Report. */
 @NullMarked
 package io.matriarch.simulator.report;
 

@@ -1,7 +1,8 @@
 package io.matriarch.simulator.run;
 
+
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.protocol.Require;
+import io.matriarch.protocol.value.Require;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Units;
 import java.io.IOException;

@@ -1,9 +1,10 @@
 package io.matriarch.simulator.run;
 
-import io.matriarch.failover.Timings;
-import io.matriarch.installation.Account;
-import io.matriarch.installation.InstallationFailure;
-import io.matriarch.installation.RealTime;
+
+import io.matriarch.core.observation.Timings;
+import io.matriarch.simulator.installation.Account;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History;
@@ -18,8 +19,8 @@ import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Units;
-import io.matriarch.simulator.rounds.internal.OperationRounds;
-import io.matriarch.simulator.story.TracePrinter;
+import io.matriarch.simulator.rounds.OperationRounds;
+import io.matriarch.simulator.trace.TracePrinter;
 import io.matriarch.simulator.trial.Seeds;
 import io.matriarch.simulator.trial.TrialResult;
 import io.matriarch.simulator.trial.TrialSettings;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.run;
 
+
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.StoredPlan;
@@ -12,7 +13,7 @@ import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Units;
-import io.matriarch.simulator.story.TracePrinter;
+import io.matriarch.simulator.trace.TracePrinter;
 import io.matriarch.simulator.trial.Seeds;
 import io.matriarch.simulator.trial.Shrinker;
 import io.matriarch.simulator.trial.TrialResult;

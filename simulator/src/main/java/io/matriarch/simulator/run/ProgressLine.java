@@ -1,6 +1,7 @@
 package io.matriarch.simulator.run;
 
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Units;
 import java.time.Duration;

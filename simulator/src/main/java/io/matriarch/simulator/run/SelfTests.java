@@ -1,5 +1,6 @@
 package io.matriarch.simulator.run;
 
+
 import io.matriarch.simulator.determinism.DeterminismCheck;
 import io.matriarch.simulator.determinism.Mismatch;
 import io.matriarch.simulator.history.History.Precision;

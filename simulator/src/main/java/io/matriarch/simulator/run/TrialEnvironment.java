@@ -1,6 +1,7 @@
 package io.matriarch.simulator.run;
 
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.determinism.OtherJvm;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History.Precision;

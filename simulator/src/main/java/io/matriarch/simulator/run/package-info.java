@@ -1,8 +1,6 @@
 /**
- * The commands of {@code matriarch simulate}: what runs, what is said while it runs, what is said at the end. The command line has
- * been read before; how trials work is none of its business.
- *
- * <p>Open {@link io.matriarch.simulator.run.SeedRun} first.
+ * The modes of matriarch simulate: seed ranges, the gate with its budget, replays, live runs and self-tests. Start with
+ * SeedRun, then Gate.
  */
 @NullMarked
 package io.matriarch.simulator.run;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.actor.BootstrapSetup;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.InternalActorRef;

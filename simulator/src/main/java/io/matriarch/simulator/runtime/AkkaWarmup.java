@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
@@ -9,7 +10,7 @@ import akka.persistence.typed.javadsl.CommandHandlerWithReply;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import io.matriarch.protocol.event.ClusterEvent;
 
 /**

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;

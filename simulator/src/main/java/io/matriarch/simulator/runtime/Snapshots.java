@@ -1,10 +1,11 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.serialization.JournalCodec;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

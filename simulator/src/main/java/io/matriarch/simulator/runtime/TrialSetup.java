@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.actor.ActorRef;
 import akka.actor.setup.Setup;
 import java.util.Map;

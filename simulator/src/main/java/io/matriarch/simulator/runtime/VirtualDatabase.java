@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.actor.ActorRef;
 import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.actor.ActorRef;
 import akka.dispatch.Futures;
 import akka.persistence.AtomicWrite;

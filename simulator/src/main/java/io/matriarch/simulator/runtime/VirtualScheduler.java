@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.actor.AbstractScheduler;
 import akka.actor.Cancellable;
 import akka.event.LoggingAdapter;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.runtime;
 
+
 import akka.dispatch.Futures;
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;

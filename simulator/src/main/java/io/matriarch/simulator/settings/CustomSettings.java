@@ -1,5 +1,6 @@
 package io.matriarch.simulator.settings;
 
+
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.util.Optional;

@@ -1,10 +1,11 @@
 package io.matriarch.simulator.settings;
 
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import io.matriarch.config.ConfigError;
+import io.matriarch.orchestrator.config.ConfigError;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.settings.SettingsReading.Invalid;
 import io.matriarch.simulator.settings.SettingsReading.Loaded;

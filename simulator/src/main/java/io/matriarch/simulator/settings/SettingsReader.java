@@ -1,17 +1,18 @@
 package io.matriarch.simulator.settings;
 
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
-import io.matriarch.config.ConfigError;
-import io.matriarch.failover.Timings;
+import io.matriarch.orchestrator.config.ConfigError;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.trial.TrialSettings;
-import io.matriarch.text.SpellingSuggestion;
+import io.matriarch.core.text.SpellingSuggestion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

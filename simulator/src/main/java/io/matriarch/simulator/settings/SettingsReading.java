@@ -1,6 +1,7 @@
 package io.matriarch.simulator.settings;
 
-import io.matriarch.config.ConfigError;
+
+import io.matriarch.orchestrator.config.ConfigError;
 import java.util.List;
 
 /** The result of reading a settings file. */

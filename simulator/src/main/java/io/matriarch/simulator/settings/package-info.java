@@ -1,8 +1,4 @@
-/**
- * A user's own settings for the simulator: HOCON in, {@link io.matriarch.simulator.trial.TrialSettings} out, or every reason why not.
- *
- * <p>Open {@link io.matriarch.simulator.settings.SettingsFile} first.
- */
+/** Reads the file of simulate --config. Start with SettingsFile. */
 @NullMarked
 package io.matriarch.simulator.settings;
 

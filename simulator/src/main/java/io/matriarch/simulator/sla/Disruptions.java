@@ -1,5 +1,6 @@
 package io.matriarch.simulator.sla;
 
+
 /**
  * What Matriarch did to a cluster that was only slow, since it was built.
  *

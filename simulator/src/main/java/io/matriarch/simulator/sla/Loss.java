@@ -1,5 +1,6 @@
 package io.matriarch.simulator.sla;
 
+
 import java.util.Optional;
 
 /**

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.sla;
 
-import io.matriarch.protocol.Withers;
+
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
 

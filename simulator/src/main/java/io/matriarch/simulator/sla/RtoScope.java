@@ -1,5 +1,6 @@
 package io.matriarch.simulator.sla;
 
+
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.InjectedFault;

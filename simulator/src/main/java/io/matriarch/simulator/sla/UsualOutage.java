@@ -1,5 +1,6 @@
 package io.matriarch.simulator.sla;
 
+
 import io.matriarch.simulator.fault.FaultKind;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 /**
- * What clients saw: how long nobody took their writes, where that time went, and what was lost of what had been acknowledged.
- *
- * <p>Open {@link io.matriarch.simulator.sla.Outage} first.
+ * Measures the write outages and the data loss that clients see, and says when pg_rto does not apply. Start with
+ * Outages.
  */
 @NullMarked
 package io.matriarch.simulator.sla;

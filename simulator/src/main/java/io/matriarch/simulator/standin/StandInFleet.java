@@ -1,14 +1,15 @@
 package io.matriarch.simulator.standin;
 
-import io.matriarch.json.ProtocolJson;
-import io.matriarch.lease.EtcdLeaderLease;
-import io.matriarch.lease.LeaderLease;
-import io.matriarch.protocol.agent.AgentConfig;
+
+import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.etcd.lease.EtcdLeaderLease;
+import io.matriarch.etcd.lease.LeaderLease;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.report.ReportDeltas;
-import io.matriarch.runtime.Ticker;
+import io.matriarch.protocol.agent.ReportDeltas;
+import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

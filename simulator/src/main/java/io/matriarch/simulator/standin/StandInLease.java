@@ -1,16 +1,17 @@
 package io.matriarch.simulator.standin;
 
-import io.matriarch.lease.LeaderLease;
-import io.matriarch.lease.LeaderLease.Acquisition;
-import io.matriarch.lease.LeaderLease.Claim;
-import io.matriarch.lease.LeaderLease.LeaseHandle;
-import io.matriarch.lease.LeaderLease.Recording;
-import io.matriarch.lease.LeaderLease.Renewal;
-import io.matriarch.lease.StoredStandbys;
-import io.matriarch.protocol.agent.AgentConfig;
+
+import io.matriarch.etcd.lease.LeaderLease;
+import io.matriarch.etcd.lease.LeaderLease.Acquisition;
+import io.matriarch.etcd.lease.LeaderLease.Claim;
+import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
+import io.matriarch.etcd.lease.LeaderLease.Recording;
+import io.matriarch.etcd.lease.LeaderLease.Renewal;
+import io.matriarch.core.observation.StoredStandbys;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Quorum;
-import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,20 +1,21 @@
 package io.matriarch.simulator.standin;
 
-import io.matriarch.protocol.agent.AgentConfig;
+
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.DatabaseObjectsReport;
-import io.matriarch.protocol.agent.ParameterReport;
-import io.matriarch.protocol.agent.PostgresReport;
-import io.matriarch.protocol.agent.PostgresReport.ServerRole;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import io.matriarch.protocol.agent.PostgresReport.StandbyLink;
-import io.matriarch.protocol.agent.PostgresReport.Upstream;
-import io.matriarch.protocol.agent.ResourceHeadroom;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.report.PostgresReport.Upstream;
+import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.catalog.CatalogOrder;
-import io.matriarch.protocol.internal.catalog.CatalogReport;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.catalog.CatalogReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,7 @@
 /**
- * Stand-ins for agents, thousands in one JVM, for {@code bench/fleet}. They speak the agent protocol and hold real leader keys in etcd, but run
- * no PostgreSQL and share no logic with the real agent: they load an orchestrator and prove nothing about agents.
- *
- * <p>Knows no SSH: the benchmark puts a server in front. Open {@link io.matriarch.simulator.standin.StandInFleet} first.
+ * Stand-ins for thousands of agents in one JVM, for bench/fleet. They speak the agent protocol and hold real leader
+ * keys, but run no PostgreSQL and share no logic with the agent, so they only put load on an orchestrator. Open
+ * StandInFleet first.
  */
 @NullMarked
 package io.matriarch.simulator.standin;

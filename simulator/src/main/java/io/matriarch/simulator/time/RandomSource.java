@@ -1,5 +1,6 @@
 package io.matriarch.simulator.time;
 
+
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 

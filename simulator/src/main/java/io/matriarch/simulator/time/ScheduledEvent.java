@@ -1,5 +1,6 @@
 package io.matriarch.simulator.time;
 
+
 /** An event that is scheduled in virtual time. */
 public interface ScheduledEvent {
 

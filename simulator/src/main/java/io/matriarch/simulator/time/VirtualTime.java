@@ -1,5 +1,6 @@
 package io.matriarch.simulator.time;
 
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,13 +1,13 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.MajorUpgrade;
+
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.MajorUpgradeAdvanced;
-import io.matriarch.protocol.event.MajorUpgradeStepEnded;
-import io.matriarch.protocol.event.StandbySetChosen;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;

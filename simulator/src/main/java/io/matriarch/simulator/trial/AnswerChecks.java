@@ -1,9 +1,10 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.ClusterView;
-import io.matriarch.cluster.CommandAnswer;
+
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.runtime.JournalRow;
 import java.util.List;

@@ -1,13 +1,14 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.world.NetworkHost;
-import io.matriarch.simulator.world.client.WriteTarget;
-import io.matriarch.simulator.world.node.Node;
-import io.matriarch.simulator.world.postgres.FastPathClient;
-import io.matriarch.simulator.world.postgres.WriteAnswer;
+import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.client.WriteTarget;
+import io.matriarch.simulator.node.Node;
+import io.matriarch.simulator.postgres.FastPathClient;
+import io.matriarch.simulator.postgres.WriteAnswer;
 
 /** Connects simulated clients to a node's PostgreSQL. */
 record ClientEndpoint(Node node) implements WriteTarget {

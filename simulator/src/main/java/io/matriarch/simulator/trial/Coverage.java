@@ -1,17 +1,18 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.FailoverDeferred;
-import io.matriarch.protocol.event.FailoverRefused;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.LeaderRestartOrdered;
-import io.matriarch.protocol.event.LeaderSuspected;
-import io.matriarch.protocol.event.RevocationStarted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
+import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.invariant.Checkers;
+import io.matriarch.simulator.check.Checkers;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

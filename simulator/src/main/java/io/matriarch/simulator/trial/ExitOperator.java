@@ -1,11 +1,12 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.cluster.RunningOperations;
-import io.matriarch.cluster.internal.Operation;
-import io.matriarch.cluster.internal.OperationStatus;
-import io.matriarch.failover.Observations;
-import io.matriarch.simulator.world.node.Node;
+
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.cluster.RunningOperations;
+import io.matriarch.core.decision.Operation;
+import io.matriarch.core.decision.OperationStatus;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.simulator.node.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

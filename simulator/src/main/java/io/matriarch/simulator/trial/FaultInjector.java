@@ -1,15 +1,16 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.lease.DeciderKeys;
+
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.etcd.decider.DeciderKeys;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.event.FailoverCompleted;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.SwitchoverAbandoned;
-import io.matriarch.protocol.event.SwitchoverCompleted;
-import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -19,9 +20,9 @@ import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.world.NetworkHost;
-import io.matriarch.simulator.world.node.Node;
-import io.matriarch.simulator.world.postgres.ExternalPrimary;
+import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.node.Node;
+import io.matriarch.simulator.postgres.ExternalPrimary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

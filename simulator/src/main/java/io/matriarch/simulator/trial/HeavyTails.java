@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;

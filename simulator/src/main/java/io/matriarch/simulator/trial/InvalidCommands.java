@@ -1,15 +1,16 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.CommandAnswer;
+
+import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.spec.UpstreamSpec;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

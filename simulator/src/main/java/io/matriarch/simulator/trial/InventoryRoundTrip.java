@@ -1,7 +1,8 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.inventory.InventoryParser;
-import io.matriarch.inventory.InventoryReading;
+
+import io.matriarch.orchestrator.inventory.InventoryParser;
+import io.matriarch.orchestrator.inventory.InventoryReading;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;

@@ -1,15 +1,15 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
-import io.matriarch.protocol.cluster.Lifecycle;
-import io.matriarch.protocol.cluster.MajorUpgrade;
-import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.HandoverEnded;
-import io.matriarch.protocol.event.HandoverStep;
-import io.matriarch.protocol.event.InstanceJoined;
-import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
+import io.matriarch.protocol.handover.HandoverStep;
+import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
+import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;

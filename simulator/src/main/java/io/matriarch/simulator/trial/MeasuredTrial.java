@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 /**
  * A trial's result and its processor time.
  *

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,21 +1,22 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.internal.job.DrillHistory;
-import io.matriarch.protocol.cluster.Lifecycle;
+
+import io.matriarch.core.job.DrillHistory;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.internal.job.SideJob;
-import io.matriarch.protocol.spec.BackupType;
+import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.Maintenance;
-import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.RestartScope;
-import io.matriarch.protocol.spec.RestoreSpec;
-import io.matriarch.protocol.spec.Schedule;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.rollout.RestartScope;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.rollout.Schedule;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.OperatorCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 /**
  * How far a run has come.
  *

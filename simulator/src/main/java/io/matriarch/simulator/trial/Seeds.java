@@ -1,6 +1,7 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.protocol.Require;
+
+import io.matriarch.protocol.value.Require;
 import java.util.regex.Pattern;
 
 /**

@@ -1,10 +1,9 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
-import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,10 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.ClusterView;
-import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.protocol.cluster.ClusterState;
-import io.matriarch.protocol.cluster.Membership;
+
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.spec.ClusterSettings;

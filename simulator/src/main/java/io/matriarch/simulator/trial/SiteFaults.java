@@ -1,13 +1,14 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.SiteSwitchAdvanced;
-import io.matriarch.protocol.internal.site.SiteSwitch.Phase;
+import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
+import io.matriarch.protocol.site.SiteSwitch.Phase;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.world.node.Node;
+import io.matriarch.simulator.node.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,15 +1,15 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.CommandAnswer;
+
+import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.internal.site.SiteRequest;
-import io.matriarch.protocol.internal.site.SiteRole;
-import io.matriarch.protocol.internal.site.SiteSwitch;
-import io.matriarch.protocol.internal.site.SiteSwitch.Phase;
-import io.matriarch.protocol.internal.site.SiteToken;
+import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.site.SiteRole;
+import io.matriarch.protocol.site.SiteSwitch.Phase;
+import io.matriarch.protocol.site.SiteToken;
 import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.fault.FaultPlan;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.OperatorCommand;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.runtime.AkkaRuntime;

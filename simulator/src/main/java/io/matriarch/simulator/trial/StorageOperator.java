@@ -1,11 +1,12 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.agent.AgentState;
-import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.protocol.agent.AgentReport;
+
+import io.matriarch.agent.rules.AgentState;
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.internal.StorageReport;
-import io.matriarch.simulator.world.node.Node;
+import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.simulator.node.Node;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;

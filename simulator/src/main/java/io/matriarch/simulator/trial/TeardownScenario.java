@@ -1,13 +1,14 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.protocol.agent.Member;
-import io.matriarch.protocol.cluster.StandbyRecord;
+
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.ClusterRemoved;
-import io.matriarch.protocol.event.InstanceRemoved;
-import io.matriarch.protocol.event.InstanceTaskCompleted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -16,7 +17,7 @@ import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.world.node.Node;
+import io.matriarch.simulator.node.Node;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.protocol.Require;
+
+import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
@@ -8,7 +9,7 @@ import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.fault.Workload;
-import io.matriarch.simulator.fault.internal.SyncLayout;
+import io.matriarch.simulator.fault.SyncLayout;
 import io.matriarch.simulator.history.Bounds;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,7 +1,8 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.protocol.Require;
-import io.matriarch.runtime.Ticker;
+
+import io.matriarch.protocol.value.Require;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.History;
 import java.util.ArrayList;

@@ -1,10 +1,11 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.invariant.Disks;
-import io.matriarch.simulator.world.node.Node;
+import io.matriarch.simulator.node.Node;
 import java.util.function.Function;
 import java.util.function.Predicate;
 

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.corpus;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.trial.TrialResult;
-import io.matriarch.simulator.trial.TrialRunner;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.io.IOException;
 import java.net.URISyntaxException;

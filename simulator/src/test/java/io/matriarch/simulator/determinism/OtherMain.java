@@ -1,5 +1,6 @@
 package io.matriarch.simulator.determinism;
 
+
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.TraceEvent;

@@ -1,8 +1,8 @@
 package io.matriarch.simulator.fault;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.fault.internal.OperatorCommand;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;

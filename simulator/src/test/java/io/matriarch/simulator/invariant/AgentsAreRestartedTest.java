@@ -1,5 +1,6 @@
 package io.matriarch.simulator.invariant;
 
+
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.simulator.fault.Fault;

@@ -1,23 +1,24 @@
 package io.matriarch.simulator.invariant;
 
+
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.protocol.agent.AgentReport;
-import io.matriarch.protocol.agent.ParameterReport;
-import io.matriarch.protocol.agent.PostgresReport.ServerRole;
-import io.matriarch.protocol.agent.PostgresReport.ServerState;
-import io.matriarch.protocol.event.ClusterPaused;
-import io.matriarch.protocol.event.ClusterResumed;
-import io.matriarch.protocol.event.InstanceLost;
-import io.matriarch.protocol.event.InstanceTaskCompleted;
-import io.matriarch.protocol.event.InstanceTaskFailed;
-import io.matriarch.protocol.event.InstanceTaskStarted;
-import io.matriarch.protocol.event.RolloutAbandoned;
-import io.matriarch.protocol.event.RolloutCompleted;
-import io.matriarch.protocol.event.RolloutStarted;
-import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
+import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
+import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;

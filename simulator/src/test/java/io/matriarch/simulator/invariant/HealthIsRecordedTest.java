@@ -1,9 +1,10 @@
 package io.matriarch.simulator.invariant;
 
+
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.protocol.event.InstanceHealthChanged;
-import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
+import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import java.util.Optional;

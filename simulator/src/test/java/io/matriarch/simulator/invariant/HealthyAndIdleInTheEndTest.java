@@ -1,16 +1,17 @@
 package io.matriarch.simulator.invariant;
 
+
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.cluster.ClusterView;
+import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.cluster.StandbyRecord;
-import io.matriarch.protocol.cluster.StandbySet;
-import io.matriarch.protocol.event.InstanceHealthChanged;
-import io.matriarch.protocol.event.InstanceLost;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
+import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;

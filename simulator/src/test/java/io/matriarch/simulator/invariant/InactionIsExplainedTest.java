@@ -1,10 +1,11 @@
 package io.matriarch.simulator.invariant;
 
+
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.protocol.event.InstanceTaskStarted;
-import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.simulator.fault.Fault;
 import org.junit.jupiter.api.Test;
 

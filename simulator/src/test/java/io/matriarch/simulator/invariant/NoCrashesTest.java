@@ -1,9 +1,10 @@
 package io.matriarch.simulator.invariant;
 
-import io.matriarch.agent.ServerWork;
-import io.matriarch.agent.WorkResult;
+
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;

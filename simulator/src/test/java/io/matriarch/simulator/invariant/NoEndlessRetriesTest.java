@@ -1,15 +1,16 @@
 package io.matriarch.simulator.invariant;
 
+
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.agent.ServerWork;
-import io.matriarch.agent.WorkResult;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.cluster.StandbySet;
-import io.matriarch.protocol.event.FailoverRefused;
-import io.matriarch.protocol.event.LeaderRestartOrdered;
+import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.List;

@@ -1,12 +1,13 @@
 package io.matriarch.simulator.invariant;
 
+
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.InstanceTaskCompleted;
-import io.matriarch.protocol.event.InstanceTaskStarted;
-import io.matriarch.protocol.event.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.simulator.history.TraceEvent;
 import org.junit.jupiter.api.Test;
 

@@ -1,30 +1,26 @@
 package io.matriarch.simulator.invariant;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.ClusterRemovalStarted;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.SiteRoleChanged;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.internal.site.SiteRecord;
-import io.matriarch.protocol.internal.site.SiteRequest;
-import io.matriarch.protocol.internal.site.SiteRole;
-import io.matriarch.protocol.spec.RecoveryTarget;
-import io.matriarch.protocol.spec.RestoreSpec;
+import io.matriarch.protocol.site.SiteRecord;
+import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.site.SiteRole;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.internal.lease.OnePrimaryAtATime;
-import io.matriarch.simulator.invariant.internal.scene.StandbyDetachments;
-import io.matriarch.simulator.invariant.internal.scene.Rpo;
-import io.matriarch.simulator.invariant.internal.scene.ObservedState;
-import io.matriarch.simulator.invariant.internal.scene.Findings;
-import io.matriarch.simulator.invariant.internal.scene.DeadlineExtensions;
-import io.matriarch.simulator.invariant.internal.wal.NoLossWithoutConsent;
+import io.matriarch.simulator.fencing.OnePrimaryAtATime;
+import io.matriarch.simulator.durability.NoLossWithoutConsent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package io.matriarch.simulator.lab;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.installation.LocalHost;
+import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,10 @@
 package io.matriarch.simulator.live;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.protocol.event.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

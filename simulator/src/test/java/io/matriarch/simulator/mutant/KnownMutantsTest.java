@@ -1,8 +1,10 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.mutation.ClassBytes;
+import io.matriarch.simulator.mutation.MutatingLoader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.StoredPlan;

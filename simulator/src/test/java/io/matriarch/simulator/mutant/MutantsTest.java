@@ -1,5 +1,8 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.invariant.Invariant;

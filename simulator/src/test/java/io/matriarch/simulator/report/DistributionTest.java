@@ -1,5 +1,6 @@
 package io.matriarch.simulator.report;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

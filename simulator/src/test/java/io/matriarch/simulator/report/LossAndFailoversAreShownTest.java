@@ -1,8 +1,9 @@
 package io.matriarch.simulator.report;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.report.page.ReportPage;
+import io.matriarch.simulator.html.ReportPage;
 import io.matriarch.simulator.sla.Disruptions;
 import io.matriarch.simulator.sla.Loss;
 import java.util.List;

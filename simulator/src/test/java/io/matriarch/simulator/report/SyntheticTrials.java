@@ -1,6 +1,6 @@
 package io.matriarch.simulator.report;
 
-import io.matriarch.simulator.calibration.Calibration;
+
 import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.invariant.Invariant;

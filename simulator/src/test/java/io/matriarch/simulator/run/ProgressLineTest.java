@@ -1,5 +1,6 @@
 package io.matriarch.simulator.run;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.report.SyntheticTrials;

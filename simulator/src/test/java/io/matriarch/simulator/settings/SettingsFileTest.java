@@ -1,8 +1,9 @@
 package io.matriarch.simulator.settings;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.config.ConfigError;
+import io.matriarch.orchestrator.config.ConfigError;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.calibration.GuessedCalibration;

@@ -1,19 +1,20 @@
 package io.matriarch.simulator.sla;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.ServerWork;
-import io.matriarch.protocol.cluster.StandbyRecord;
-import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.ClusterRegistered;
-import io.matriarch.protocol.event.ClusterRemovalStarted;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.LeaderRestartOrdered;
-import io.matriarch.protocol.event.LeaderSuspected;
-import io.matriarch.protocol.event.MajorUpgradeAdvanced;
-import io.matriarch.protocol.event.SwitchoverCompleted;
-import io.matriarch.protocol.event.SwitchoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.time;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

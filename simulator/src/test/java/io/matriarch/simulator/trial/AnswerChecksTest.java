@@ -1,16 +1,17 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.cluster.ClusterView;
-import io.matriarch.cluster.ClusterView.Row;
-import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.cluster.ClusterView.Row;
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.ClusterPaused;
-import io.matriarch.protocol.event.CommandRefused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

@@ -1,11 +1,12 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.cluster.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.internal.sync.SyncPolicy;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.simulator.calibration.Calibration;
@@ -16,7 +17,7 @@ import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.invariant.Checkers;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;

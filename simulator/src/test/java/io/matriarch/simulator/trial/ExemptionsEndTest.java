@@ -1,11 +1,12 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.HandoverEnded;
-import io.matriarch.protocol.event.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
@@ -15,7 +16,7 @@ import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.world.node.Node;
+import io.matriarch.simulator.node.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

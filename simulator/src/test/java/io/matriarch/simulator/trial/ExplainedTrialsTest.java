@@ -1,10 +1,11 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.explain.Explanation;
-import io.matriarch.explain.IncidentLog;
-import io.matriarch.explain.Overrides;
+import io.matriarch.orchestrator.explain.Explanation;
+import io.matriarch.orchestrator.explain.IncidentLog;
+import io.matriarch.orchestrator.explain.Overrides;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.fault.Fault;

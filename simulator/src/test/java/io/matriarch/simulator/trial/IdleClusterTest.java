@@ -1,9 +1,10 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.spec.Maintenance;
+import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,9 +1,10 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.event.FailoverAbandoned;
-import io.matriarch.protocol.event.FailoverRefused;
+import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.invariant.Exemption;

@@ -1,8 +1,9 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.cluster.StandbySet;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.PlanFile;

@@ -1,8 +1,9 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.protocol.internal.host.HostWork;
+
+import io.matriarch.protocol.host.HostWork;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.world.node.Node;
+import io.matriarch.simulator.node.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

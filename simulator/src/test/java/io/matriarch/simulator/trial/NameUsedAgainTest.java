@@ -1,8 +1,9 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.event.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;

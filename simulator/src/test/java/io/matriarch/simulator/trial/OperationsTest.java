@@ -1,18 +1,19 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.cluster.ClusterState;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.ClusterRegistered;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.HandoverStep;
-import io.matriarch.protocol.event.InstanceTaskStarted;
-import io.matriarch.protocol.event.MajorUpgradeAdvanced;
-import io.matriarch.protocol.event.MajorUpgradeEnded;
-import io.matriarch.protocol.event.MajorUpgradeStepEnded;
-import io.matriarch.protocol.event.StandbySetChosen;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.handover.HandoverStep;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
@@ -24,7 +25,7 @@ import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.fault.internal.OperatorCommand;
+import io.matriarch.simulator.fault.OperatorCommand;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;

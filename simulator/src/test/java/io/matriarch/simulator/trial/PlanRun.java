@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.StoredPlan;

@@ -1,9 +1,10 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.ServerWork;
-import io.matriarch.protocol.event.InstanceJoined;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;

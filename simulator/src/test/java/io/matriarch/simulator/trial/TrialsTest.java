@@ -1,9 +1,9 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.History;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Calibration;
@@ -7,7 +8,7 @@ import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.story.TracePrinter;
+import io.matriarch.simulator.trace.TracePrinter;
 import org.junit.jupiter.api.Test;
 
 class TwoSitesTest {

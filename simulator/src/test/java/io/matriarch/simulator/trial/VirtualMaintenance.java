@@ -1,14 +1,15 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.cluster.CommandAnswer;
-import io.matriarch.cluster.internal.host.EtcdHosts;
-import io.matriarch.cluster.internal.host.FleetHost;
-import io.matriarch.cluster.internal.host.MaintenanceWaves;
-import io.matriarch.protocol.cluster.ClusterState;
+
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.host.EtcdHosts;
+import io.matriarch.core.host.FleetHost;
+import io.matriarch.core.host.MaintenanceWaves;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.internal.host.HostRequest;
-import io.matriarch.protocol.internal.host.HostWork;
+import io.matriarch.protocol.host.HostRequest;
+import io.matriarch.protocol.host.HostWork;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

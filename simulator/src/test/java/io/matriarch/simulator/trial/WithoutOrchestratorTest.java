@@ -1,16 +1,17 @@
 package io.matriarch.simulator.trial;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.FailoverCompleted;
-import io.matriarch.protocol.event.FailoverDeferred;
-import io.matriarch.protocol.event.FailoverStarted;
-import io.matriarch.protocol.event.RevocationStarted;
-import io.matriarch.protocol.event.StandbySetChosen;
-import io.matriarch.protocol.event.SwitchoverAbandoned;
-import io.matriarch.protocol.event.SwitchoverCompleted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultTrigger;

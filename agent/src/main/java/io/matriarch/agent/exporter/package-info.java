@@ -1,0 +1,5 @@
+/** Prometheus metrics of PostgreSQL and PgBouncer. Start with PostgresExporter and PoolerExporter. */
+@NullMarked
+package io.matriarch.agent.exporter;
+
+import org.jspecify.annotations.NullMarked;

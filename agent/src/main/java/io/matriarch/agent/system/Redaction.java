@@ -1,0 +1,30 @@
+package io.matriarch.agent.system;
+
+
+import java.util.regex.Pattern;
+
+/**
+ * Takes passwords out of log lines, because more people can read Loki and events than a host's files. Matriarch logs
+ * none, but PostgreSQL logs every failed statement.
+ */
+public final class Redaction {
+
+    private static final String INSTEAD = "$1***";
+
+    /**
+     * A string literal or a bare word after "password". All repetition is possessive, so no line makes it slow or
+     * overflows the stack. An unterminated literal ends with its line.
+     */
+    private static final Pattern SECRET = Pattern.compile("""
+            (\\bpassword\\s*+=?+\\s*+)\
+            (?:(?:E|U&)?+'(?:[^'\\\\]|\\\\.|'')*+(?:'|$)|\\$(\\w*+)\\$(?:(?!\\$\\2\\$).)*+(?:\\$\\2\\$|$)|(?<==\\s{0,9})[^\\s'"]++)\
+            """, Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern IN_URL = Pattern.compile("(://[^:/@\\s]*+:)[^@\\s]++(?=@)");
+
+    private Redaction() {}
+
+    public static String of(String line) {
+        return IN_URL.matcher(SECRET.matcher(line).replaceAll(INSTEAD)).replaceAll(INSTEAD);
+    }
+}

@@ -1,0 +1,179 @@
+package io.matriarch.app.cli.operation;
+
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.app.cli.client.Paths;
+import io.matriarch.app.cli.client.PlannedCommand;
+import io.matriarch.app.cli.client.ServerClient;
+import io.matriarch.app.cli.shell.CliFailure;
+import io.matriarch.app.cli.shell.EventPrinter;
+import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.ServerRetry;
+import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.orchestrator.wire.AnswerBody;
+import io.matriarch.orchestrator.wire.EventBody;
+import io.matriarch.orchestrator.wire.EventsBody;
+import io.matriarch.orchestrator.wire.OperationsBody;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.core.text.Amounts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Prints the events of an operation with their elapsed time, until it ends. */
+public final class OperationFollower {
+
+    private static final Duration POLL = Duration.ofMillis(150);
+
+    /** On a small machine, following the events takes CPU from the switchover. Most of one is over after this pause. */
+    private static final Duration FIRST_REST = Duration.ofMillis(700);
+
+    private static final Duration PROGRESS = Duration.ofSeconds(5);
+
+    private final ServerClient server;
+    private final Shell shell;
+    private final EventPrinter printer;
+    private final List<JsonNode> told = new ArrayList<>();
+    private Predicate<OperationId> mayFail = _ -> false;
+    private boolean showsProgress;
+    private String lastProgress = "";
+
+    public OperationFollower(ServerClient server, Shell shell) {
+        this.server = server;
+        this.shell = shell;
+        this.printer = new EventPrinter(shell);
+    }
+
+    /** These operations are being aborted, so their failure counts as a success. */
+    OperationFollower endingAnyhow(Predicate<OperationId> which) {
+        mayFail = which;
+        return this;
+    }
+
+    OperationFollower showingProgress(boolean shows) {
+        showsProgress = shows;
+        return this;
+    }
+
+    /** Prints the command's own events and returns the exit code. */
+    public int begin(AnswerBody answer) {
+        answer.events().forEach(event -> tell(first(answer), event));
+        return ExitCode.DONE;
+    }
+
+    /** Follows the operation for at most {@code timeout} and returns the exit code. */
+    public int follow(ClusterName cluster, AnswerBody answer, Duration timeout) {
+        if (answer.operation().isPresent()) {
+            shell.rest(FIRST_REST);
+        }
+        return followAtOnce(cluster, answer, timeout);
+    }
+
+    /** As {@link #follow}, without the first pause: for one of many operations that run side by side. */
+    public int followAtOnce(ClusterName cluster, AnswerBody answer, Duration timeout) {
+        if (answer.operation().isEmpty()) {
+            return begin(answer);
+        }
+        begin(answer);
+        var started = first(answer);
+        var operation = new OperationId(answer.operation().get());
+        var atOnce = answer.events().stream()
+                .flatMap(event -> endOf(operation, event).stream())
+                .findFirst();
+        if (atOnce.isPresent()) {
+            return exitCode(atOnce.get());
+        }
+        var patience = new ServerRetry(shell);
+        var giveUpAt = shell.deadline(timeout);
+        var next = answer.sequence() + 1;
+        var progressAt = shell.deadline(PROGRESS);
+        while (!shell.isPast(giveUpAt)) {
+            if (showsProgress && shell.isPast(progressAt)) {
+                tellProgress(
+                        patience.ask(() -> server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class)),
+                        operation);
+                progressAt = shell.deadline(PROGRESS);
+            }
+            var path = Paths.events(cluster, next);
+            var page = patience.ask(() -> server.get(path, EventsBody.class));
+            for (var event : page.events()) {
+                tell(started, event);
+                var end = endOf(operation, event);
+                if (end.isPresent()) {
+                    return exitCode(end.get());
+                }
+            }
+            next = page.next();
+            shell.rest(POLL);
+        }
+        throw CliFailure.failed(
+                "operation %s did not finish within %s; it continues on the server, see matriarch events %s"
+                        .formatted(operation, Amounts.seconds(timeout), cluster));
+    }
+
+    private void tellProgress(OperationsBody running, OperationId operation) {
+        running.operations().stream()
+                .filter(one ->
+                        one.id().equals(operation.value()) && !one.waitsFor().equals(lastProgress))
+                .findFirst()
+                .ifPresent(one -> {
+                    lastProgress = one.waitsFor();
+                    shell.say("%13swaiting for %s".formatted("", lastProgress));
+                });
+    }
+
+    /** {@code answer} with all events that have been printed. */
+    AnswerBody soFar(AnswerBody answer) {
+        return new AnswerBody(
+                answer.operation(),
+                answer.sequence(),
+                List.copyOf(told),
+                Optional.empty(),
+                answer.destroys(),
+                answer.plans());
+    }
+
+    private Optional<OperationEnd> endOf(OperationId operation, JsonNode event) {
+        return EventBody.read(event)
+                .flatMap(known -> OperationEnd.of(operation, known)
+                        .map(end -> mayFail.test(operation) ? OperationEnd.ofAbort(known) : end));
+    }
+
+    private static int exitCode(OperationEnd end) {
+        return switch (end) {
+            case OperationEnd.Done done -> ExitCode.DONE;
+            case OperationEnd.Failed failed -> throw CliFailure.failed(failed.reason());
+        };
+    }
+
+    private void tell(Instant started, JsonNode event) {
+        told.add(event);
+        var since = Duration.between(started, time(event));
+        printer.print(String.format(Locale.ROOT, "%+9.3f s  ", since.toNanos() / 1e9), event);
+    }
+
+    private static Instant first(AnswerBody answer) {
+        return answer.events().stream().findFirst().map(OperationFollower::time).orElse(Instant.EPOCH);
+    }
+
+    private static Instant time(JsonNode event) {
+        return Instant.parse(event.path("at").asText());
+    }
+
+    /** Prints the plan or the result of a command that starts no operation. */
+    public static void tellAtOnce(PlannedCommand command, ServerClient server, ClusterName cluster, AnswerBody answer) {
+        var output = new MaintenanceOutput(
+                command.shell(), cluster, command.format().isJson(), command.isDryRun(), "it is done already");
+        if (command.isDryRun()) {
+            output.plan(answer);
+        } else {
+            new OperationFollower(server, command.forText()).begin(answer);
+            output.result(answer, true);
+        }
+    }
+}

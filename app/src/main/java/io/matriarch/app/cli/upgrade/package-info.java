@@ -1,0 +1,5 @@
+/** The command upgrade. Start with UpgradeCommand. */
+@NullMarked
+package io.matriarch.app.cli.upgrade;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,61 @@
+package io.matriarch.core.decision;
+
+
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.wal.Destruction;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What one command does to one cluster.
+ *
+ * @param clients what applications notice
+ * @param destroys what it deletes, overwrites or puts out of reach
+ * @param protection what guards the data afterwards
+ * @param harms why an operator is asked first
+ */
+public record Plan(
+        ClusterName cluster,
+        String command,
+        List<String> steps,
+        List<String> clients,
+        List<Destruction> destroys,
+        List<String> protection,
+        List<String> warnings,
+        List<Harm> harms) {
+
+    /** Stands in for one that could not be made. */
+    public static Plan empty(ClusterName cluster, String command) {
+        return new Plan(cluster, command, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+    }
+
+    /** The same with what is known only outside of the cluster's decider. */
+    public Plan with(List<String> moreSteps, List<Destruction> moreDestroys, List<String> moreWarnings) {
+        var moreHarms =
+                moreDestroys.stream().flatMap(one -> Harm.of(one).stream()).toList();
+        return new Plan(
+                cluster,
+                command,
+                both(steps, moreSteps),
+                clients,
+                both(destroys, moreDestroys),
+                protection,
+                both(warnings, moreWarnings),
+                both(harms, moreHarms));
+    }
+
+    /** Refuses a plan with a harm whose id is not among {@code agreed}. */
+    public Optional<Refusal> beyond(List<String> agreed) {
+        var others = harms.stream()
+                .filter(harm -> !agreed.contains(harm.id(cluster)))
+                .map(Harm::sentence)
+                .toList();
+        return others.isEmpty() ? Optional.empty() : Optional.of(new Refusal.PlanChanged(others));
+    }
+
+    private static <T> List<T> both(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
+    }
+}

@@ -1,0 +1,45 @@
+package io.matriarch.core.instance;
+
+
+import io.matriarch.core.observation.Observations;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildRefused;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
+import io.matriarch.protocol.report.StorageReport;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Puts the rewinds and clones that agents report into the journal, each once. */
+public final class RebuildProgress {
+
+    private RebuildProgress() {}
+
+    public static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
+        var events = new ArrayList<ClusterEvent>();
+        for (var instance : state.instances().values()) {
+            var reported = observations.node(instance.id())
+                    .currentReport()
+                    .flatMap(AgentReport::storage)
+                    .orElse(StorageReport.NONE)
+                    .rebuilds();
+            var first = reported.size();
+            while (first > 0
+                    && !instance.lastRebuild()
+                            .equals(Optional.of(reported.get(first - 1).id()))) {
+                first--;
+            }
+            for (var rebuild : reported.subList(first, reported.size())) {
+                events.add(
+                        switch (rebuild.method()) {
+                            case REWIND, CLONE -> new InstanceRebuildStarted(instance.id(), rebuild, now);
+                            case KEEP -> new InstanceRebuildRefused(instance.id(), rebuild, now);
+                        });
+            }
+        }
+        return events;
+    }
+}

@@ -1,6 +1,0 @@
-package io.matriarch.host.internal.survey;
-
-import java.util.List;
-
-/** Steps that run on one host in one login, in this order. */
-public record HostSteps(HostSpec host, List<PrepareStep> steps) {}

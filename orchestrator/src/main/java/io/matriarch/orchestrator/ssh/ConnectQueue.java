@@ -1,0 +1,79 @@
+package io.matriarch.orchestrator.ssh;
+
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Limits how many connections are opened at a time. Thousands of key exchanges at once share the processor, so that all of them time out and are
+ * tried again.
+ */
+final class ConnectQueue {
+
+    private record Waiter(BooleanSupplier goesFirst, CountDownLatch admitted, CountDownLatch left) {}
+
+    private final SequencedSet<Waiter> waiting = new LinkedHashSet<>();
+    private final Duration longest;
+    private final Executor threads;
+    private int free;
+
+    /** A place in use. */
+    interface Place extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /** @param longest after this a place is free again, so that hosts which do not answer hold up the others only briefly */
+    ConnectQueue(int atOnce, Duration longest, Executor threads) {
+        this.free = atOnce;
+        this.longest = longest;
+        this.threads = threads;
+    }
+
+    /** Waits for a place, in the order of arrival. {@code goesFirst} is asked whenever one is free. */
+    Place enter(BooleanSupplier goesFirst) throws InterruptedException {
+        var waiter = new Waiter(goesFirst, new CountDownLatch(1), new CountDownLatch(1));
+        synchronized (this) {
+            waiting.add(waiter);
+            admit();
+        }
+        waiter.admitted().await();
+        return waiter.left()::countDown;
+    }
+
+    private synchronized void admit() {
+        while (free > 0 && !waiting.isEmpty()) {
+            var next = waiting.stream()
+                    .filter(waiter -> waiter.goesFirst().getAsBoolean())
+                    .findFirst()
+                    .orElseGet(waiting::getFirst);
+            waiting.remove(next);
+            next.admitted().countDown();
+            try {
+                threads.execute(() -> releaseAfter(next.left()));
+                free--;
+            } catch (RejectedExecutionException stopping) {
+                // The place stays free.
+            }
+        }
+    }
+
+    private void releaseAfter(CountDownLatch left) {
+        try {
+            var _ = left.await(longest.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        } finally {
+            synchronized (this) {
+                free++;
+                admit();
+            }
+        }
+    }
+}

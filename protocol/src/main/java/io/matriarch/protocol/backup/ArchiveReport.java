@@ -1,0 +1,91 @@
+package io.matriarch.protocol.backup;
+
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.id.Lsn;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A backup repository as an agent sees it.
+ *
+ * @param backups the newest, oldest first; at most {@link #MOST_BACKUPS}
+ * @param archivedUpTo the newest WAL file in the archive, which limits any restore
+ * @param trouble why backups or WAL archiving may be failing
+ * @param goesOnFrom the first WAL file after a gap that cannot be filled; later commits can be restored only from a new
+ *     backup
+ * @param unarchived true if a primary owns none of its repositories, or has taken them over and archived no WAL yet;
+ *     absent otherwise
+ * @param mirror absent unless this host mirrors a repository
+ */
+public record ArchiveReport(
+        List<Backup> backups,
+        Optional<String> archivedUpTo,
+        Optional<String> trouble,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> goesOnFrom,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror) {
+
+    /** Keeps the frequent reports small. */
+    public static final int MOST_BACKUPS = 50;
+
+    public ArchiveReport {
+        backups = List.copyOf(backups.subList(Math.max(0, backups.size() - MOST_BACKUPS), backups.size()));
+        unarchived = unarchived.filter(Boolean::booleanValue);
+    }
+
+    /** Of a cluster that owns its repository. */
+    public ArchiveReport(
+            List<Backup> backups,
+            Optional<String> archivedUpTo,
+            Optional<String> trouble,
+            Optional<String> goesOnFrom) {
+        this(backups, archivedUpTo, trouble, goesOnFrom, Optional.empty(), Optional.empty());
+    }
+
+    /** For an archive without a gap. */
+    public ArchiveReport(List<Backup> backups, Optional<String> archivedUpTo, Optional<String> trouble) {
+        this(backups, archivedUpTo, trouble, Optional.empty());
+    }
+
+    /**
+     * How far a host's repository has what the primary's has.
+     *
+     * @param completeAt of one that is behind: when it last had everything, by its host's clock; absent if it never had
+     * @param trouble why it is behind; absent while it copies
+     */
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    public record Mirror(State state, Optional<Instant> completeAt, Optional<String> trouble) {
+
+        public enum State {
+            /** It had everything within the last 75 s. */
+            CURRENT,
+            BEHIND,
+            /** Other members use the same directory, so nothing is copied. */
+            SHARED
+        }
+    }
+
+    /**
+     * One backup.
+     *
+     * @param label by which pgBackRest knows it
+     * @param bytes of the database
+     * @param storedBytes what this backup has added to the repository
+     * @param from where the WAL begins that is needed to restore it
+     * @param to where it ends: nothing earlier can be restored from it
+     */
+    @Withers
+    public record Backup(
+            String label,
+            BackupType type,
+            Instant startedAt,
+            Instant endedAt,
+            long bytes,
+            long storedBytes,
+            Lsn from,
+            Lsn to)
+            implements ArchiveReportBackupBuilder.With {}
+}

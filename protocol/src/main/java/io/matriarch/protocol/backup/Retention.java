@@ -1,0 +1,140 @@
+package io.matriarch.protocol.backup;
+
+
+import io.matriarch.protocol.wal.Destruction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Which backups pgBackRest's {@code expire} deletes from one repository.
+ *
+ * @param full a number of full backups, or of days
+ * @param diff the number of differential backups; full ones count too
+ * @param archive the number of backups whose later WAL is kept
+ */
+public record Retention(int full, boolean byDays, int diff, int archive) {
+
+    /** The largest value that pgBackRest accepts. It stands for a retention that is not declared. */
+    public static final int UNLIMITED = 9_999_999;
+
+    private static final int MOST_DEPENDENTS_NAMED = 10;
+
+    /** A backup in the repository. Labels sort by time, and end with the initial of the type. */
+    public record Stored(String label, Instant endedAt, boolean damaged) {
+
+        boolean is(String types) {
+            return types.contains(label.substring(label.length() - 1));
+        }
+    }
+
+    /** @param options of a repository, by pgBackRest's names without a prefix */
+    public static Retention of(Map<String, String> options) {
+        return new Retention(
+                number(options, "retention-full"),
+                "time".equals(options.get("retention-full-type")),
+                number(options, "retention-diff"),
+                number(options, "retention-archive"));
+    }
+
+    /** pgBackRest itself refuses a value that is no number. */
+    private static int number(Map<String, String> options, String name) {
+        var text = options.getOrDefault(name, "");
+        return text.matches("[1-9]\\d{0,6}") ? Integer.parseInt(text) : UNLIMITED;
+    }
+
+    /**
+     * What this retention deletes up to and with the next full backup; nothing if {@code before} would delete the same.
+     *
+     * @param before under which the backups are kept now, if this cluster keeps them
+     */
+    public List<Destruction> destroys(
+            String repository,
+            List<Stored> backups,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Retention> before,
+            Instant now) {
+        return destroys(repository, backups, before, now, 0);
+    }
+
+    /** The same for a cluster that takes the repository over. Its first full backup expires nothing, but counts. */
+    public List<Destruction> destroysAfterTakeover(String repository, List<Stored> backups, Instant now) {
+        return destroys(repository, backups, Optional.empty(), now, 1);
+    }
+
+    private List<Destruction> destroys(
+            String repository,
+            List<Stored> backups,
+            @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Retention> before,
+            Instant now,
+            int added) {
+        var sorted =
+                backups.stream().sorted(Comparator.comparing(Stored::label)).toList();
+        var atOnce = expired(sorted, added, now);
+        var later = expired(sorted, added + 1, now);
+        var isUsual = before.filter(old -> old.expired(sorted, added, now).containsAll(atOnce)
+                        && old.expired(sorted, added + 1, now).containsAll(later))
+                .isPresent();
+        var destroyed = new ArrayList<Destruction>();
+        for (var label : isUsual ? List.<String>of() : later) {
+            if (label.endsWith("F") || !later.contains(fullOf(label))) {
+                destroyed.add(new Destruction(
+                        Destruction.Kind.BACKUP,
+                        "backup %s in %s%s, after the next %s"
+                                .formatted(
+                                        label,
+                                        repository,
+                                        dependents(label, sorted),
+                                        atOnce.contains(label) ? "backup" : "full backup")));
+            }
+        }
+        if (!sorted.isEmpty() && archive < before.map(Retention::archive).orElse(UNLIMITED)) {
+            destroyed.add(new Destruction(
+                    Destruction.Kind.WAL,
+                    "archived WAL in %s from before the last %d backups (retention_archive)"
+                            .formatted(repository, archive)));
+        }
+        return destroyed;
+    }
+
+    /** The full and differential ones among {@code backups} that expire once {@code added} more full backups exist. Their dependents go too. */
+    private SortedSet<String> expired(List<Stored> backups, int added, Instant now) {
+        var fulls = backups.stream().filter(one -> one.is("F")).toList();
+        var limit = now.minus(Duration.ofDays(full));
+        // By time, the newest backup that is too old stays, because the first retained day is restored from it.
+        var surplus = byDays
+                ? fulls.stream().filter(one -> one.endedAt().isBefore(limit)).count() - 1
+                : fulls.stream().filter(one -> !one.damaged()).count() + added - full;
+        var labels = new TreeSet<String>();
+        fulls.stream().limit(Math.max(0, surplus)).forEach(one -> labels.add(one.label()));
+        var counted = backups.stream().filter(one -> one.is("FD")).toList();
+        counted.stream()
+                .limit(Math.max(0, counted.size() + added - diff))
+                .filter(one -> one.is("D"))
+                .forEach(one -> labels.add(one.label()));
+        return labels;
+    }
+
+    private static String fullOf(String label) {
+        return label.replaceFirst("_.*", "");
+    }
+
+    private static String dependents(String label, List<Stored> backups) {
+        var labels = backups.stream()
+                .dropWhile(one -> one.label().compareTo(label) <= 0)
+                .takeWhile(one -> one.is(label.endsWith("F") ? "DI" : "I"))
+                .map(Stored::label)
+                .toList();
+        if (labels.isEmpty()) {
+            return "";
+        }
+        return labels.size() <= MOST_DEPENDENTS_NAMED
+                ? " (with %s)".formatted(String.join(", ", labels))
+                : " (with the %d backups up to %s)".formatted(labels.size(), labels.getLast());
+    }
+}

@@ -1,7 +1,0 @@
-package io.matriarch.protocol.cluster;
-
-import io.matriarch.protocol.id.OperationId;
-import java.time.Instant;
-
-/** The removal of the whole cluster. */
-public record Removal(OperationId operation, boolean deleteData, Instant startedAt) {}
