@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.etcd.json.ProtocolJson;

@@ -1,26 +1,25 @@
 package io.matriarch.agent.access;
 
-import io.matriarch.agent.postgres.ServerSettings;
-
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.LdapPasswordFile;
 import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.member.Member;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.LdapAccount;
-import io.matriarch.protocol.spec.DefaultParameters;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.postgres.PrivateNetworks;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.LdapAccount;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.protocol.postgres.PrivateNetworks;
+import io.matriarch.protocol.state.SitePair;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -195,7 +194,9 @@ public record AccessRules(
     private static AccessSpec withOtherSite(ClusterSettings cluster) {
         var declared = cluster.databaseSettings().access().orElse(AccessSpec.NONE);
         var lines = ofOtherSite(
-                cluster, "replication,all", cluster.databaseSettings().replicationRole().value());
+                cluster,
+                "replication,all",
+                cluster.databaseSettings().replicationRole().value());
         return lines.isEmpty()
                 ? declared
                 : declared.and(new AccessRule("The other site.", AccessRule.Scope.EVERYWHERE, lines));

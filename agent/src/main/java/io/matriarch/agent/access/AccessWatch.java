@@ -1,13 +1,12 @@
 package io.matriarch.agent.access;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

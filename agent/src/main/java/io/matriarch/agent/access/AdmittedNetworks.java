@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.net.InetAddress;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.access.HbaLine.Client;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.HostNames;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.ArrayList;
@@ -57,7 +56,8 @@ public final class LostAccess {
     /** Without a reading of the catalog, undeclared roles are known only by the rules that name them. */
     static List<PooledRole> roles(InstanceRules rules, RoleCatalog catalog) {
         var roles = new ArrayList<>(catalog.rolesOf(rules.settings));
-        if (catalog.equals(RoleCatalog.UNKNOWN) && !rules.settings.poolerAuthUsers().isEmpty()) {
+        if (catalog.equals(RoleCatalog.UNKNOWN)
+                && !rules.settings.poolerAuthUsers().isEmpty()) {
             var declared = RoleCatalog.specs(rules.settings).keySet();
             Stream.concat(rules.namedRoles(), Stream.of(PooledRole.OTHER))
                     .filter(role -> !declared.contains(role.name()))

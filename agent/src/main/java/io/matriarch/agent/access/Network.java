@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

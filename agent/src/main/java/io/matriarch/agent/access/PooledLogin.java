@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.access.HbaLine.Client;
 import java.util.List;
 import java.util.Optional;

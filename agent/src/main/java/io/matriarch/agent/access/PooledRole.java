@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import java.util.List;
 
 /**

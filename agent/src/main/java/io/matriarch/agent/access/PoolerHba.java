@@ -1,6 +1,5 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.access.HbaLine.Client;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.sql.ScramVerifier;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.RoleName;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

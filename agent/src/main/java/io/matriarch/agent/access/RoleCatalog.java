@@ -1,10 +1,9 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.catalog.RolePlanner;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

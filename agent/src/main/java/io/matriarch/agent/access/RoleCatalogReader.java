@@ -1,12 +1,11 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.sql.ScramVerifier;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.RoleName;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.access;
 
-
 import io.matriarch.agent.access.HbaLine.Client;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.postgres.PrivateNetworks;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.Encryption;
-import io.matriarch.protocol.postgres.PrivateNetworks;
 import io.matriarch.protocol.sidecar.ServiceSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

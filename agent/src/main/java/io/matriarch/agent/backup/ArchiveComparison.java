@@ -1,18 +1,17 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.directory.Tablespaces;
-import io.matriarch.agent.wal.HistoryFiles;
+import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.postgres.Timelines;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.wal.HistoryFiles;
+import io.matriarch.core.recovery.WalPath;
 import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.core.recovery.WalPath;
+import io.matriarch.protocol.backup.SystemArchive;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,7 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Files;

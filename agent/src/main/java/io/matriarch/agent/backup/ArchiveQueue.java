@@ -1,11 +1,10 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.DiskSpace;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.disk.DiskLimits;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.disk.DiskLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.slf4j.Logger;

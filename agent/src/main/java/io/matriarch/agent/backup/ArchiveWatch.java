@@ -1,20 +1,19 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.wal.DataInspection;
-import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.state.SitePair;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -196,7 +195,8 @@ public final class ArchiveWatch {
     }
 
     /** A demoted primary has not waited for its archiver, and only this host may have its repository. Streaming shows that its WAL is the cluster's. Returns whether there was any. */
-    private boolean archiveLeftoverWal(ServerSettings settings, List<BackrestRepository> repositories, boolean isOnlyWriter) {
+    private boolean archiveLeftoverWal(
+            ServerSettings settings, List<BackrestRepository> repositories, boolean isOnlyWriter) {
         var deadline = Deadline.in(LONGEST_HANDOVER, ticker);
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
             var owed = UnarchivedWal.pending(home.data());

@@ -1,12 +1,11 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.system.Durations;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Durations;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.wal.WalPosition;
@@ -115,8 +114,8 @@ public record Archiver(Home home, Waiting waiting) {
     public WalPosition archiveRestorePoint(ServerSettings settings, String name, Duration timeout) throws IOException {
         try (var sql = connect(settings)) {
             sql.values(QUERY_TIMEOUT, "SELECT pg_logical_emit_message(true, 'matriarch', '')");
-            var lsn =
-                    Lsn.parse(sql.values(QUERY_TIMEOUT, "SELECT pg_create_restore_point(%s)".formatted(Quoting.literal(name)))
+            var lsn = Lsn.parse(
+                    sql.values(QUERY_TIMEOUT, "SELECT pg_create_restore_point(%s)".formatted(Quoting.literal(name)))
                             .getFirst());
             var file = sql.values(QUERY_TIMEOUT, "SELECT pg_walfile_name(pg_switch_wal() - 1)")
                     .getFirst();

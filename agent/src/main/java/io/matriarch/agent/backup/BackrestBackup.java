@@ -1,21 +1,20 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.DiskSpace;
 import io.matriarch.agent.system.Durations;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.backup.BackrestVersion;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.state.SitePair;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

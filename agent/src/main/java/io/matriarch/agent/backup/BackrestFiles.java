@@ -1,21 +1,17 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.state.SitePair;
-import io.matriarch.protocol.backup.BackupSpec;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

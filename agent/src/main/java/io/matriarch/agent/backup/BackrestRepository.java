@@ -1,16 +1,14 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.system.PlainJson;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.agent.system.PlainJson;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.backup.SystemArchive;
-import io.matriarch.protocol.backup.RestoreSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,11 @@
 package io.matriarch.agent.backup;
 
-
 import com.google.common.hash.Hashing;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.backup;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.agent.wal.Quarantine;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.SystemArchive;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.backup.Retention;
-import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.backup.Retention;
+import io.matriarch.protocol.backup.SystemArchive;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,19 +1,14 @@
 package io.matriarch.agent.backup;
 
-
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.matriarch.agent.system.PlainJson;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.system.ShortLines;
-import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.SystemIdentifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,7 +20,6 @@ import java.util.stream.Stream;
  * {@code pgbackrest info} needs many times its size in memory (docs/adr/0054-a-repository-is-read-as-a-stream.md).
  */
 final class BackupInfoFile {
-
 
     /** Enough for a chain of 100,000 backups. */
     private static final int LONGEST_LINE = 4 << 20;
@@ -65,8 +59,7 @@ final class BackupInfoFile {
                 take(section, pair[0], pair[1]);
             }
         }
-        if (!digest.putString("}}", StandardCharsets.UTF_8).hash().toString()
-                .equals(checksum)) {
+        if (!digest.putString("}}", StandardCharsets.UTF_8).hash().toString().equals(checksum)) {
             throw new IOException("backup.info has a wrong checksum");
         }
     }

@@ -1,10 +1,8 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.system.PlainJson;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.system.ShortLines;
 import io.matriarch.agent.directory.Tablespaces;
+import io.matriarch.agent.system.PlainJson;
+import io.matriarch.agent.system.ShortLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

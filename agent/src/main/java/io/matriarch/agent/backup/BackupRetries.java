@@ -1,8 +1,7 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.RestoreSpec;
 import java.util.ArrayDeque;

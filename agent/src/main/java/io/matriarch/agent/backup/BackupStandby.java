@@ -1,17 +1,14 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +49,11 @@ record BackupStandby(Home home, ProgramRunner commands, Ticker ticker) {
 
     private List<Member> streaming(ServerSettings settings) {
         try (var sql = new Sql(() -> Sql.Target.superuser(home, settings), ticker)) {
-            return sql.ask(QUERY_TIMEOUT, connection -> Sql.values(connection, STREAMING)).toOptional().orElse(List.of()).stream()
+            return sql
+                    .ask(QUERY_TIMEOUT, connection -> Sql.values(connection, STREAMING))
+                    .toOptional()
+                    .orElse(List.of())
+                    .stream()
                     .flatMap(slot -> settings.members().stream()
                             .filter(member -> member.instance().slotName().equals(slot)))
                     .filter(member -> member.delay().isEmpty())

@@ -1,6 +1,5 @@
 package io.matriarch.agent.backup;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

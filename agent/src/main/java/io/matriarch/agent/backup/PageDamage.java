@@ -1,6 +1,5 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.backup.ArchiveHealth;

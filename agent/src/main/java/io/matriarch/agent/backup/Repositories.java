@@ -1,19 +1,18 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.backup.SystemArchive;
-import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.backup.SystemArchive;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.job.SideJob;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,7 +221,8 @@ public final class Repositories {
         return new BackupCatalog(read, installed, Optional.empty());
     }
 
-    private FutureTask<BackupCatalog.Repository> startReading(BackrestRepository repository, Optional<RestoreSpec> wanted) {
+    private FutureTask<BackupCatalog.Repository> startReading(
+            BackrestRepository repository, Optional<RestoreSpec> wanted) {
         var running = overdue.get(repository);
         if (running != null && !running.isDone() && wanted.isEmpty()) {
             return running;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.protocol.report.ResourceHeadroom.Disk;
-import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.disk.DiskLimits;
-import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.backup.BackrestOptions;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.disk.DiskLimits;
+import io.matriarch.protocol.report.ResourceHeadroom.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

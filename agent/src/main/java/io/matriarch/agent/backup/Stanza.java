@@ -1,9 +1,8 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.backup.SystemArchive.StoredBackup;
+import io.matriarch.protocol.id.SystemIdentifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
 import java.io.IOException;

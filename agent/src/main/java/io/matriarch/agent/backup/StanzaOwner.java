@@ -1,6 +1,5 @@
 package io.matriarch.agent.backup;
 
-
 import io.matriarch.agent.directory.OwnerId;
 import java.util.Comparator;
 import java.util.Optional;

@@ -1,17 +1,16 @@
 package io.matriarch.agent.backup;
 
-
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.directory.OwnerId;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.postgres.Timelines;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.wal.DataInspection;
 import io.matriarch.agent.wal.HistoryFiles;
-import io.matriarch.agent.postgres.Timelines;
+import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.SystemArchive;
 import java.io.IOException;
 import java.io.Serial;
 import java.util.Comparator;

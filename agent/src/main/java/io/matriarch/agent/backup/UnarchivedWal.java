@@ -1,6 +1,5 @@
 package io.matriarch.agent.backup;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

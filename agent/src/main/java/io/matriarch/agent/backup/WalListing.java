@@ -1,13 +1,12 @@
 package io.matriarch.agent.backup;
 
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.postgres.Timelines;
-import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.backup.SystemArchive;
+import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.callback;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;

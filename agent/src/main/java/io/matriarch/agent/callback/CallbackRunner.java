@@ -1,8 +1,7 @@
 package io.matriarch.agent.callback;
 
-
-import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;

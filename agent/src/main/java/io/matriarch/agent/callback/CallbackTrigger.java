@@ -1,6 +1,5 @@
 package io.matriarch.agent.callback;
 
-
 import java.util.Optional;
 
 /** Turns what an agent sees of its server into callbacks. One for the life of an agent; not thread-safe. */

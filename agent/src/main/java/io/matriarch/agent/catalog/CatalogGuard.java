@@ -1,16 +1,15 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

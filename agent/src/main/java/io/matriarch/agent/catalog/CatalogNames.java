@@ -1,6 +1,5 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import java.util.Optional;

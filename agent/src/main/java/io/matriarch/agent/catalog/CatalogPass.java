@@ -1,17 +1,16 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.agent.sql.SuperuserSession;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
-import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.catalog.CatalogOrder.Retry;
 import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.postgres.DatabaseSpec;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -147,7 +146,9 @@ final class CatalogPass {
         if (extensions.databases().contains(database)
                 && isDue(part)
                 && maintenance
-                        .ask(CatalogSync.STATEMENT_TIMEOUT, connection -> OptionalExtensions.isOpen(connection, database))
+                        .ask(
+                                CatalogSync.STATEMENT_TIMEOUT,
+                                connection -> OptionalExtensions.isOpen(connection, database))
                         .toOptional()
                         .orElse(true)) {
             try (var sql = connections.apply(database)) {

@@ -1,17 +1,16 @@
 package io.matriarch.agent.catalog;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.DatabaseSpec;
-import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -101,8 +100,7 @@ final class CatalogRepair {
                 RolePlanner.missingRewindFunctions(connection, replicator),
                 settings.replicationPassword(),
                 major));
-        steps.addAll(
-                RolePlanner.plan(sidecarRoles(), List.of(), present, RolePlanner.passwords(settings), major));
+        steps.addAll(RolePlanner.plan(sidecarRoles(), List.of(), present, RolePlanner.passwords(settings), major));
         return steps;
     }
 
@@ -150,8 +148,9 @@ final class CatalogRepair {
     }
 
     private List<SqlStep> login(Connection connection, RoleName role, DatabaseName database) throws SQLException {
-        var neverExpires =
-                cluster.role(role).flatMap(spec -> spec.detailsOrNone().validUntil()).isEmpty();
+        var neverExpires = cluster.role(role)
+                .flatMap(spec -> spec.detailsOrNone().validUntil())
+                .isEmpty();
         return steps(connection, "role " + role, """
                 WITH r AS (SELECT * FROM pg_roles WHERE rolname = %s)
                 SELECT format('ALTER ROLE %%I VALID UNTIL %%L', rolname, 'infinity') FROM r WHERE %s AND rolvaliduntil < 'infinity'

@@ -1,21 +1,20 @@
 package io.matriarch.agent.catalog;
 
-
+import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.system.Durations;
+import io.matriarch.agent.slot.SlotPlanner;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.agent.slot.SlotPlanner;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.agent.system.Durations;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.DatabaseSpec;
 import io.matriarch.protocol.postgres.DefaultPrivilege;
-import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -68,7 +67,8 @@ public final class CatalogSync {
         var failures = new ArrayList<>(failed);
         failures.addAll(work.execute(maintenance, this::sessionIn, settings));
         var exporter = maintenance.ask(
-                STATEMENT_TIMEOUT, connection -> SqlStep.execute(connection, forExporter(connection, settings), done::add));
+                STATEMENT_TIMEOUT,
+                connection -> SqlStep.execute(connection, forExporter(connection, settings), done::add));
         work.ownRolesApplied(settings, done);
         if (!(exporter instanceof Sql.Answer.Value<List<Shortfall>>(var more))) {
             return outcome(exporter, true);
@@ -79,7 +79,8 @@ public final class CatalogSync {
 
     /** No timeout ends a login that waits for a lock, so each attempt would leave a backend behind. */
     private Sql sessionIn(DatabaseName database) {
-        var locked = maintenance.ask(STATEMENT_TIMEOUT, connection -> Sql.values(connection, CatalogGuard.WITH_LOCKED_CATALOG));
+        var locked = maintenance.ask(
+                STATEMENT_TIMEOUT, connection -> Sql.values(connection, CatalogGuard.WITH_LOCKED_CATALOG));
         var session = connections.apply(database);
         return locked.toOptional().orElse(List.of()).contains(database.value())
                 ? session.blocked("another transaction locks database %s or one of its catalogs; see pg_locks"
@@ -109,9 +110,9 @@ public final class CatalogSync {
             case Sql.Answer.TimedOut<List<Shortfall>>() ->
                 new Outcome.TimedOut(
                         databases
-                                ? "the declared roles and databases were not applied within " + Durations.text(STATEMENT_TIMEOUT)
-                                : "the replication slots were not created within "
-                                        + Durations.text(STANDBY_TIMEOUT));
+                                ? "the declared roles and databases were not applied within "
+                                        + Durations.text(STATEMENT_TIMEOUT)
+                                : "the replication slots were not created within " + Durations.text(STANDBY_TIMEOUT));
             case Sql.Answer.Rejected<List<Shortfall>> rejected -> new Outcome.Failed(rejected.problem());
             case Sql.Answer.Unreachable<List<Shortfall>> unreachable -> new Outcome.Failed(unreachable.problem());
         };
@@ -212,7 +213,8 @@ public final class CatalogSync {
                         database.detailsOrNone().guests().stream().flatMap(List::stream),
                         database.detailsOrNone().schemaOwners().stream().flatMap(owners -> owners.values().stream())))
                 .flatMap(roles -> roles);
-        return Stream.concat(cluster.databaseSettings().privileges().stream().map(DefaultPrivilege::grantee), ofDatabases)
+        return Stream.concat(
+                        cluster.databaseSettings().privileges().stream().map(DefaultPrivilege::grantee), ofDatabases)
                 .distinct()
                 .toList();
     }

@@ -1,14 +1,13 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

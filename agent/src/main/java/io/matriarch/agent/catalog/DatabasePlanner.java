@@ -1,16 +1,15 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.DatabaseDetails.Absent;
 import io.matriarch.protocol.postgres.DatabaseDetails.Creation;
 import io.matriarch.protocol.postgres.DatabaseDetails.LocaleProvider;
 import io.matriarch.protocol.postgres.DatabaseSpec;
+import io.matriarch.protocol.postgres.Secret;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -109,7 +108,8 @@ public final class DatabasePlanner {
      * @param guests the roles that may connect to every database
      * @param major version of the server
      */
-    public static List<SqlStep> plan(DatabaseSpec spec, Map<DatabaseName, Present> present, List<RoleName> guests, int major) {
+    public static List<SqlStep> plan(
+            DatabaseSpec spec, Map<DatabaseName, Present> present, List<RoleName> guests, int major) {
         var steps = new ArrayList<SqlStep>();
         var object = "database " + spec.name();
         var name = Quoting.identifier(spec.name().value());
@@ -125,7 +125,10 @@ public final class DatabasePlanner {
             steps.addAll(alterations(spec, object, name, existing.get()));
         }
         if (major < ICU_RULES_SINCE
-                && spec.detailsOrNone().provider().flatMap(LocaleProvider::rules).isPresent()) {
+                && spec.detailsOrNone()
+                        .provider()
+                        .flatMap(LocaleProvider::rules)
+                        .isPresent()) {
             steps.add(SqlStep.refusal(object, "icu_rules", ICU_RULES_SINCE));
         }
         if (spec.revokeConnect()) {
@@ -244,7 +247,9 @@ public final class DatabasePlanner {
             steps.add(new SqlStep(
                     "extension " + extension + " in " + spec.name(),
                     "CREATE EXTENSION IF NOT EXISTS " + Quoting.identifier(extension)
-                            + Optional.ofNullable(spec.detailsOrNone().extensionSchemas().get(extension))
+                            + Optional.ofNullable(spec.detailsOrNone()
+                                            .extensionSchemas()
+                                            .get(extension))
                                     .map(schema -> " SCHEMA " + Quoting.identifier(schema))
                                     .orElse("")
                             + " CASCADE"));
@@ -375,7 +380,9 @@ public final class DatabasePlanner {
                 && (spec.encoding().filter(name -> !plain(name).equals("utf8")).isPresent()
                         || Stream.of(
                                         spec.locale(),
-                                        spec.detailsOrNone().collation().filter(name -> !name.matches("(?i)C(\\.UTF-?8)?")),
+                                        spec.detailsOrNone()
+                                                .collation()
+                                                .filter(name -> !name.matches("(?i)C(\\.UTF-?8)?")),
                                         spec.detailsOrNone().characterType())
                                 .flatMap(Optional::stream)
                                 .anyMatch(name -> !builtin.contains(name)));

@@ -1,15 +1,14 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.postgres.DatabaseSpec;
-import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,11 +1,10 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.id.DatabaseName;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.protocol.id.RoleName;

@@ -1,11 +1,10 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.spec.CatalogObject;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.spec.DefaultParameters;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.DatabaseDetails;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -42,8 +41,8 @@ record OptionalExtensions(ClusterSettings cluster) {
         var creatable = new TreeSet<>(Sql.values(connection, CREATABLE));
         absent.extensions().forEach(creatable::remove);
         spec.ifPresent(declared -> declared.extensions().forEach(creatable::remove));
-        var schemas = new TreeSet<>(
-                DatabasePlanner.readInside(connection).schemas().keySet());
+        var schemas =
+                new TreeSet<>(DatabasePlanner.readInside(connection).schemas().keySet());
         var hidden = new TreeSet<>(Sql.values(connection, HIDDEN_FROM_MONITORS));
         var steps = new ArrayList<SqlStep>();
         for (var entry : wanted()) {

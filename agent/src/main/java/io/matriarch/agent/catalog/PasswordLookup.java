@@ -1,7 +1,5 @@
 package io.matriarch.agent.catalog;
 
-
-
 /**
  * PgBouncer's auth_query, by which it gets the password verifiers of roles that are not declared. Only superusers may
  * read those, so a SECURITY DEFINER function returns them. It answers only one role, and never about a superuser, a

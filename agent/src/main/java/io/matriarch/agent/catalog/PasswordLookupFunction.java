@@ -1,13 +1,12 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -24,7 +23,8 @@ public final class PasswordLookupFunction {
     private PasswordLookupFunction() {}
 
     /** Whether the function is as it should be, or the database needs none. */
-    static boolean isUpToDate(Connection connection, DatabaseName database, ClusterSettings cluster) throws SQLException {
+    static boolean isUpToDate(Connection connection, DatabaseName database, ClusterSettings cluster)
+            throws SQLException {
         var authUser = cluster.poolerAuthUsers().get(database);
         if (authUser == null) {
             return true;
@@ -91,7 +91,9 @@ public final class PasswordLookupFunction {
                 WHERE session_user = %s AND rolname = $1 AND rolcanlogin AND NOT rolsuper AND NOT rolreplication
                   AND (rolvaliduntil IS NULL OR rolvaliduntil > pg_catalog.now())
                   AND rolname <> ALL (ARRAY[%s]::pg_catalog.name[])""".formatted(
-                Quoting.literal(authUser.value()),
-                unpooledRoles.stream().map(name -> Quoting.literal(name.value())).collect(Collectors.joining(", ")));
+                        Quoting.literal(authUser.value()),
+                        unpooledRoles.stream()
+                                .map(name -> Quoting.literal(name.value()))
+                                .collect(Collectors.joining(", ")));
     }
 }

@@ -1,20 +1,19 @@
 package io.matriarch.agent.catalog;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.ScramVerifier;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.postgres.RoleDetails;
 import io.matriarch.protocol.postgres.RoleDetails.Grant;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -41,7 +40,8 @@ public final class RolePlanner {
     /** Roles that declared ones are usually members of, with what they are members of themselves. */
     public static final SortedMap<RoleName, List<RoleName>> BUILT_IN = builtIn();
 
-    private static final List<RoleName> OWN = List.of(new RoleName(Configuration.SUPERUSER), DatabaseSettings.DEFAULT_REPLICATOR);
+    private static final List<RoleName> OWN =
+            List.of(new RoleName(Configuration.SUPERUSER), DatabaseSettings.DEFAULT_REPLICATOR);
 
     private static final List<String> FUNCTIONS_OF_REWIND = List.of(
             "pg_ls_dir(text, boolean, boolean)",
@@ -141,7 +141,11 @@ public final class RolePlanner {
      * @param missingRewindFunctions functions that it may not call yet
      */
     static List<SqlStep> planReplicator(
-            RoleName name, Map<RoleName, Present> present, List<String> missingRewindFunctions, Secret password, int major) {
+            RoleName name,
+            Map<RoleName, Present> present,
+            List<String> missingRewindFunctions,
+            Secret password,
+            int major) {
         var spec = new RoleSpec(
                 name,
                 1,
@@ -284,8 +288,8 @@ public final class RolePlanner {
                 .map(until -> until.equals(RoleDetails.FOREVER) ? "infinity" : until.toString())
                 .ifPresent(until -> steps.add(
                         new SqlStep(object, "ALTER ROLE " + role + " VALID UNTIL " + Quoting.literal(until))));
-        steps.addAll(MembershipPlanner.plan(
-                spec, present == null ? Collections.emptySortedMap() : present.grants(), major));
+        steps.addAll(
+                MembershipPlanner.plan(spec, present == null ? Collections.emptySortedMap() : present.grants(), major));
         return steps;
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.SqlStep;
 import java.sql.Array;
@@ -47,7 +46,8 @@ public final class SessionSettings {
      *
      * @param alter the beginning of the statement, such as {@code ALTER ROLE "app"}
      */
-    public static List<SqlStep> plan(String object, String alter, Map<String, String> declared, Map<String, String> present) {
+    public static List<SqlStep> plan(
+            String object, String alter, Map<String, String> declared, Map<String, String> present) {
         var steps = new ArrayList<SqlStep>();
         declared.forEach((name, value) -> {
             var now = present.get(name);

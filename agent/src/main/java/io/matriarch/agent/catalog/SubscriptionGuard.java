@@ -1,16 +1,15 @@
 package io.matriarch.agent.catalog;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.ObjectNames;
-import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,24 +1,23 @@
 package io.matriarch.agent.config;
 
 import io.matriarch.agent.postgres.MemberSettings;
-import io.matriarch.agent.postgres.Quoting;
-
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.DefaultParameters;
-import io.matriarch.protocol.state.SitePair;
-import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.FixedParameters;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.Units;
+import io.matriarch.protocol.state.SitePair;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -241,7 +240,9 @@ public record Configuration(
 
     /** The primary's values that a server needs in this role. */
     public Map<String, Integer> minimums(StartAs role) {
-        return role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget ? Map.of() : parameters.minimums();
+        return role instanceof StartAs.Primary || role instanceof StartAs.RewindTarget
+                ? Map.of()
+                : parameters.minimums();
     }
 
     /** The text of postgresql.conf. */

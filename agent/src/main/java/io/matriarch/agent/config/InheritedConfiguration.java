@@ -1,12 +1,10 @@
 package io.matriarch.agent.config;
 
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerFiles;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.protocol.postgres.FixedParameters;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +48,9 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
                 var parameters = captured(directory);
                 parameters.keySet().removeIf(name -> MANAGED.contains(name) || name.startsWith("matriarch."));
                 return Optional.of(new InheritedConfiguration(
-                        parameters, ServerFiles.text(directory.resolve(HBA)), ServerFiles.text(directory.resolve(IDENT))));
+                        parameters,
+                        ServerFiles.text(directory.resolve(HBA)),
+                        ServerFiles.text(directory.resolve(IDENT))));
             }
         }
         return Optional.empty();
@@ -71,8 +71,8 @@ public record InheritedConfiguration(SortedMap<String, String> parameters, Strin
     /** The data directory as the adopted server spelled it, perhaps through a link. pgBackRest compares that text with its {@code pg1-path}. */
     public static Path spelledData(Home home) {
         try {
-            var spelled =
-                    Path.of(ServerFiles.text(directory(home).resolve("data-directory")).strip());
+            var spelled = Path.of(
+                    ServerFiles.text(directory(home).resolve("data-directory")).strip());
             return spelled.isAbsolute() && Files.isSameFile(spelled, home.data()) ? spelled : home.data();
         } catch (IOException gone) {
             return home.data();

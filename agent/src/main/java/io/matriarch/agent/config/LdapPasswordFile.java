@@ -1,8 +1,7 @@
 package io.matriarch.agent.config;
 
-import io.matriarch.agent.system.ServerFiles;
-
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.spec.LdapAccount;
 import java.io.IOException;
 import java.nio.file.Files;

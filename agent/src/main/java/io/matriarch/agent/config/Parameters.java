@@ -1,6 +1,5 @@
 package io.matriarch.agent.config;
 
-
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -2,7 +2,6 @@ package io.matriarch.agent.config;
 
 import io.matriarch.agent.system.ProgramPath;
 import io.matriarch.agent.system.ProgramRunner;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,8 @@ public record PoolerVersion(int major, int minor) {
     public static Optional<PoolerVersion> installed(ProgramRunner commands) {
         return ProgramPath.find("pgbouncer")
                 .map(program -> commands.run(List.of(program.toString(), "--version"), TIMEOUT))
-                .flatMap(ran -> ran instanceof ProgramRunner.Result.Exited exited ? parse(exited.output()) : Optional.empty());
+                .flatMap(ran ->
+                        ran instanceof ProgramRunner.Result.Exited exited ? parse(exited.output()) : Optional.empty());
     }
 
     /** Reads the output of {@code --version} or {@code SHOW VERSION}. */

@@ -1,10 +1,9 @@
 package io.matriarch.agent.config;
 
-import io.matriarch.agent.postgres.ServerSettings;
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.system.ProgramRunner.Result;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ProgramRunner.Result;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Path;

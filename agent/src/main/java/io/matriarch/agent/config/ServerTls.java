@@ -1,18 +1,17 @@
 package io.matriarch.agent.config;
 
-import io.matriarch.agent.postgres.MemberSettings;
-import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.agent.system.ServerFiles;
-
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.Configuration.StartAs;
+import io.matriarch.agent.postgres.MemberSettings;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.TlsConfig.Mode;
 import io.matriarch.protocol.member.TlsConfig.Offer;
-import io.matriarch.protocol.report.TlsReport;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.postgres.SslMode;
+import io.matriarch.protocol.report.TlsReport;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

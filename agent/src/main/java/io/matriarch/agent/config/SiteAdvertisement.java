@@ -1,19 +1,18 @@
 package io.matriarch.agent.config;
 
 import io.matriarch.agent.postgres.MemberSettings;
-
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.state.SitePair;
-import io.matriarch.protocol.site.SiteRecord;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
+import io.matriarch.protocol.site.SiteRecord;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.value.Withers;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,7 +1,6 @@
 package io.matriarch.agent.config;
 
 import io.matriarch.agent.postgres.MemberSettings;
-
 import io.matriarch.agent.postgres.ServerSettings;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.control;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ReportDeltas;
+import io.matriarch.protocol.agent.ToAgent;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

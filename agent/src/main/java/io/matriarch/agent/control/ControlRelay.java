@@ -1,6 +1,5 @@
 package io.matriarch.agent.control;
 
-
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;

@@ -1,7 +1,6 @@
 package io.matriarch.agent.control;
 
 import io.matriarch.agent.state.Input;
-
 import io.matriarch.protocol.agent.FromAgent;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -44,7 +43,8 @@ public final class ControlServer implements AutoCloseable {
      *
      * @param inputs gets the channels' events and messages, from any thread
      */
-    public static ControlServer start(Path socket, FromAgent.Welcome welcome, Consumer<Input> inputs) throws IOException {
+    public static ControlServer start(Path socket, FromAgent.Welcome welcome, Consumer<Input> inputs)
+            throws IOException {
         var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         var bound = false;
         try {

@@ -1,8 +1,7 @@
 package io.matriarch.agent.control;
 
-import io.matriarch.agent.state.Input;
-
 import io.matriarch.agent.rest.Orchestrator;
+import io.matriarch.agent.state.Input;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;

@@ -1,8 +1,7 @@
 package io.matriarch.agent.deadman;
 
-
-import io.matriarch.agent.system.StoppedProcesses;
 import io.matriarch.agent.system.Processes;
+import io.matriarch.agent.system.StoppedProcesses;
 import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

@@ -1,8 +1,7 @@
 package io.matriarch.agent.deadman;
 
-
-import io.matriarch.agent.system.StoppedProcesses;
 import io.matriarch.agent.system.Processes;
+import io.matriarch.agent.system.StoppedProcesses;
 import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
@@ -102,7 +101,8 @@ final class Watchdog {
                 if (!obey(call, order.get())) {
                     return;
                 }
-                wire.send(new WatchdogConnection.Order(order.get().number(), order.get().deadline(), Optional.empty()));
+                wire.send(new WatchdogConnection.Order(
+                        order.get().number(), order.get().deadline(), Optional.empty()));
                 LockSupport.unpark(finder);
             }
         } catch (IOException gone) {
@@ -181,7 +181,9 @@ final class Watchdog {
             freezeEarly();
             sleep(Math.min(
                     WHILE_FROZEN.toNanos(),
-                    order instanceof WatchdogDeadline.Armed guard ? guard.untilNanos() - ticker.nanos() : Long.MAX_VALUE));
+                    order instanceof WatchdogDeadline.Armed guard
+                            ? guard.untilNanos() - ticker.nanos()
+                            : Long.MAX_VALUE));
             return;
         }
         var processes = order.hasPassed(now) ? processes() : List.<Processes.Stat>of();
@@ -262,7 +264,9 @@ final class Watchdog {
     private boolean isNeeded() {
         return hasAgent()
                 || isToBeThawed()
-                || (watchdogDeadline instanceof WatchdogDeadline.Armed && !(watchdogDeadline.hasPassed(ticker.nanos()) && processes().isEmpty()));
+                || (watchdogDeadline instanceof WatchdogDeadline.Armed
+                        && !(watchdogDeadline.hasPassed(ticker.nanos())
+                                && processes().isEmpty()));
     }
 
     /**
@@ -279,7 +283,9 @@ final class Watchdog {
         while (!processes.isEmpty() && disarms == rested) {
             var since = ticker.nanos() - begun;
             // The postmaster last, because its death ends every wait for standbys.
-            processes.reversed().forEach(stat -> ProcessHandle.of(stat.pid()).ifPresent(ProcessHandle::destroyForcibly));
+            processes
+                    .reversed()
+                    .forEach(stat -> ProcessHandle.of(stat.pid()).ifPresent(ProcessHandle::destroyForcibly));
             sleep((since < KILL_TIMEOUT.toNanos() ? BETWEEN_KILLS : CHECK_INTERVAL).toNanos());
             processes = processes();
         }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.deadman;
 
-
 import java.util.Optional;
 
 /**

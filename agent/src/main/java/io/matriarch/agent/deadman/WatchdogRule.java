@@ -1,7 +1,5 @@
 package io.matriarch.agent.deadman;
 
-
-
 /** What the watchdog process does to the server (ADR 61). {@code watchdog.c} follows the same rule. */
 public enum WatchdogRule {
     LET_RUN,

@@ -1,13 +1,12 @@
 package io.matriarch.agent.decider;
 
-
 import io.matriarch.agent.state.Input;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdCaller;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.IdGenerator;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,18 +1,17 @@
 package io.matriarch.agent.decider;
 
-
 import io.matriarch.agent.state.Input;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.etcd.client.EtcdCaller;
+import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.decider.DeciderKeys;
 import io.matriarch.etcd.decider.DeciderProtocol;
 import io.matriarch.etcd.decider.DeciderView;
-import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.watch.WatchRule;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.MemberNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,8 +71,8 @@ public final class DeciderLoop {
 
     /** The agent has a new report. The first one starts the loop. */
     public void reported(OwnView next) {
-        var isNews =
-                own.filter(last -> next.report().differsOnlyInNumbers(last.report())).isEmpty();
+        var isNews = own.filter(last -> next.report().differsOnlyInNumbers(last.report()))
+                .isEmpty();
         var isFirst = own.isEmpty();
         own = Optional.of(next);
         link.reported(next);

@@ -1,14 +1,13 @@
 package io.matriarch.agent.decider;
 
-
+import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import io.matriarch.etcd.decider.DeciderProtocol;
 import io.matriarch.etcd.decider.DeciderView;
-import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import io.matriarch.protocol.agent.AgentOrders;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.MemberReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

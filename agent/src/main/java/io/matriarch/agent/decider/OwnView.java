@@ -1,16 +1,15 @@
 package io.matriarch.agent.decider;
 
-
 import io.matriarch.core.cluster.AgentReactions;
 import io.matriarch.core.cluster.DeciderNeed;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.etcd.decider.DeciderView;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.SystemIdentifier;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeSet;

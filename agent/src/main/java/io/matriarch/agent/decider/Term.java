@@ -1,20 +1,19 @@
 package io.matriarch.agent.decider;
 
-
 import io.matriarch.core.cluster.AgentReactions;
 import io.matriarch.core.failover.Assessment.Need;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.etcd.decider.DeciderProtocol;
-import io.matriarch.etcd.decider.DeciderView;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.decider.DeciderProtocol;
+import io.matriarch.etcd.decider.DeciderView;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.MemberReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -167,8 +166,7 @@ final class Term {
                     && known.node(id).isAttached()) {
                 known = known.with(
                         id,
-                        node -> node.detached(
-                                now, false, "no report in etcd for %d ms".formatted(timeout.toMillis())));
+                        node -> node.detached(now, false, "no report in etcd for %d ms".formatted(timeout.toMillis())));
             }
         }
         return known;

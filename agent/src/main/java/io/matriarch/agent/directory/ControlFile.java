@@ -1,10 +1,9 @@
 package io.matriarch.agent.directory;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.value.Require;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

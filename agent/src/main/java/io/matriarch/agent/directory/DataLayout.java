@@ -1,6 +1,5 @@
 package io.matriarch.agent.directory;
 
-
 import io.matriarch.agent.system.MountPoints;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
@@ -62,8 +61,9 @@ public record DataLayout(Path data, ServerFiles files) {
             return Optional.empty();
         }
         var refused = "clones and restores are refused, because ";
-        var mount =
-                MountPoints.all().stream().filter(point -> point.startsWith(real)).findFirst();
+        var mount = MountPoints.all().stream()
+                .filter(point -> point.startsWith(real))
+                .findFirst();
         if (mount.isPresent()) {
             return Optional.of(refused + mount.get()
                     + " is a mount point; use a symbolic link to a subdirectory of that volume instead");

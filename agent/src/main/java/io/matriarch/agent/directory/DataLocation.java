@@ -1,9 +1,8 @@
 package io.matriarch.agent.directory;
 
-import io.matriarch.agent.system.OsAccount;
-
-import io.matriarch.agent.system.MountPoints;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.system.MountPoints;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

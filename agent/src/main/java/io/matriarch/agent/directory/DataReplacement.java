@@ -1,6 +1,5 @@
 package io.matriarch.agent.directory;
 
-
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
@@ -154,7 +153,8 @@ public final class DataReplacement {
      * @param locations on the source, by OID
      * @return by location, where it has to put their files
      */
-    public SortedMap<Path, Path> holdingDirectories(Path fresh, Map<String, Path> locations, int major) throws IOException {
+    public SortedMap<Path, Path> holdingDirectories(Path fresh, Map<String, Path> locations, int major)
+            throws IOException {
         new DataLayout(data, files).prepare(fresh);
         if (Files.exists(data.resolveSibling(data.getFileName() + Tablespaces.REWINDING))) {
             synchronized (Tablespaces.REWIND_LOCK) {

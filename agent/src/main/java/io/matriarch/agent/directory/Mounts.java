@@ -1,26 +1,21 @@
 package io.matriarch.agent.directory;
 
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.MountPoints;
 import io.matriarch.agent.system.ServerFiles;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Records on which mount points a running server has its data, WAL and tablespaces. Without that, a volume that is not mounted looks
  * like deleted data, and a clone would fill the disk below it.
  */
 public record Mounts(Home home, ServerFiles files) {
-
 
     public static final String LINK = "pgdata";
 
@@ -55,7 +50,10 @@ public record Mounts(Home home, ServerFiles files) {
             var fields = line.split("\t", -1);
             var directory = Path.of(fields[0]);
             var isUsed = directory.equals(home.data()) || Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
-            if (fields.length == 2 && isUsed && isEmpty(directory) && !MountPoints.all().contains(Path.of(fields[1]))) {
+            if (fields.length == 2
+                    && isUsed
+                    && isEmpty(directory)
+                    && !MountPoints.all().contains(Path.of(fields[1]))) {
                 throw new IOException("%s was on %s, which is not mounted; mount it, or delete %s to go on without it"
                         .formatted(directory, fields[1], file()));
             }

@@ -1,10 +1,9 @@
 package io.matriarch.agent.directory;
 
-import io.matriarch.agent.system.ServerFiles;
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.etcd.runtime.RandomIds;
+import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

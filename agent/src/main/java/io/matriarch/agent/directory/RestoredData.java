@@ -1,6 +1,5 @@
 package io.matriarch.agent.directory;
 
-
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.id.OperationId;
 import java.io.IOException;

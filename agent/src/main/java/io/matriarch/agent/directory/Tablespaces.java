@@ -1,7 +1,6 @@
 package io.matriarch.agent.directory;
 
 import io.matriarch.agent.system.ServerFiles;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

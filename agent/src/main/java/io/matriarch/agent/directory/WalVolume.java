@@ -1,6 +1,5 @@
 package io.matriarch.agent.directory;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,26 +1,25 @@
 package io.matriarch.agent.disk;
 
-
+import io.matriarch.agent.directory.DataReplacement;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.directory.DataReplacement;
-import io.matriarch.agent.system.Delay;
 import io.matriarch.agent.postmaster.Postmaster;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Delay;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.Signal;
-import io.matriarch.agent.sql.Sql;
-import io.matriarch.core.time.SteadyClock;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.core.disk.DiskPolicy;
 import io.matriarch.core.disk.DiskPolicy.Action;
 import io.matriarch.core.disk.DiskPolicy.Role;
 import io.matriarch.core.disk.DiskState;
 import io.matriarch.core.disk.WalRetention;
+import io.matriarch.core.time.SteadyClock;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.disk.DiskReport;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.report.ResourceHeadroom;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

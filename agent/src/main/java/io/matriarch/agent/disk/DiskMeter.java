@@ -1,6 +1,5 @@
 package io.matriarch.agent.disk;
 
-
 import io.matriarch.core.disk.DiskCause;
 import io.matriarch.core.disk.DiskPolicy;
 import io.matriarch.core.disk.DiskTrend;

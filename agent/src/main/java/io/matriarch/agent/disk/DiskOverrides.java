@@ -1,9 +1,8 @@
 package io.matriarch.agent.disk;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;

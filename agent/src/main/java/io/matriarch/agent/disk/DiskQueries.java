@@ -1,6 +1,5 @@
 package io.matriarch.agent.disk;
 
-
 import io.matriarch.core.disk.WalRetention;
 import java.sql.Connection;
 import java.sql.SQLException;

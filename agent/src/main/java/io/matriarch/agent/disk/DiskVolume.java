@@ -1,6 +1,5 @@
 package io.matriarch.agent.disk;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postmaster.ServerLog;
 import io.matriarch.agent.system.DiskSpace;
@@ -8,9 +7,9 @@ import io.matriarch.agent.system.Inodes;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.core.disk.DiskCause;
 import io.matriarch.core.disk.DiskPolicy;
-import io.matriarch.protocol.report.ResourceHeadroom.Disk;
 import io.matriarch.protocol.disk.DiskLimits;
 import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.report.ResourceHeadroom.Disk;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.disk;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postmaster.ServerLog;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postmaster.ServerLog;
 import io.matriarch.agent.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;

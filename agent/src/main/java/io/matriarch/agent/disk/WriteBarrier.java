@@ -1,6 +1,5 @@
 package io.matriarch.agent.disk;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.Sql;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.drain;
 
-
 import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.drain.ClientsReport.Phase;
 import io.matriarch.protocol.drain.DrainOrder;

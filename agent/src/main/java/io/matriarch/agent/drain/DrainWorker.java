@@ -1,18 +1,17 @@
 package io.matriarch.agent.drain;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.sql.ReplayBlockers;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.drain.ClientsReport.Phase;
 import io.matriarch.protocol.drain.DrainOrder;
-import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -144,12 +143,14 @@ public final class DrainWorker {
             tries.closingSince()
                     .map(since -> Duration.ofNanos(waiting.ticker().nanos() - startNanos)
                             .minus(since))
-                    .ifPresent(
-                            age -> sql.ask(QUERY_TIMEOUT, connection -> OpenTransaction.closeLocalSessions(connection, age)));
+                    .ifPresent(age ->
+                            sql.ask(QUERY_TIMEOUT, connection -> OpenTransaction.closeLocalSessions(connection, age)));
             var pooled = tries.holds() ? poolers.transactions().get() : OptionalInt.empty();
             var now = Duration.ofNanos(waiting.ticker().nanos() - startNanos);
             tries.advance(
-                    new DrainAttempts.Sample(sql.ask(QUERY_TIMEOUT, OpenTransaction::all).toOptional(), pooled), now);
+                    new DrainAttempts.Sample(
+                            sql.ask(QUERY_TIMEOUT, OpenTransaction::all).toOptional(), pooled),
+                    now);
             publish(run, tries.phase(), tries.awaited(), tries.holds());
             waiting.pause().pause(tries.holds() && pooled.orElse(0) == 0 ? WHILE_HELD : POLL_INTERVAL);
         }

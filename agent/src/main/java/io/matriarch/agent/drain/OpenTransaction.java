@@ -1,6 +1,5 @@
 package io.matriarch.agent.drain;
 
-
 import io.matriarch.protocol.drain.ClientsReport;
 import java.sql.Connection;
 import java.sql.SQLException;

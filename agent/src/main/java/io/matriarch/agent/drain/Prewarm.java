@@ -1,17 +1,16 @@
 package io.matriarch.agent.drain;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.member.Member;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.state.SitePair;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

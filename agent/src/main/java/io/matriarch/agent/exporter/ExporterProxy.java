@@ -1,13 +1,12 @@
 package io.matriarch.agent.exporter;
 
-import io.matriarch.agent.sidecar.Sidecar;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.matriarch.agent.rest.MetricsPort;
+import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.exporter;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -2,15 +2,14 @@ package io.matriarch.agent.exporter;
 
 import io.matriarch.agent.pgbouncer.Pgbouncer;
 import io.matriarch.agent.pgbouncer.PoolerConsole;
-import io.matriarch.agent.runtime.Conditions;
-
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.rest.MetricsPort;
+import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

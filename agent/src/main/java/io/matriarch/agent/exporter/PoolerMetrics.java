@@ -1,6 +1,5 @@
 package io.matriarch.agent.exporter;
 
-
 import io.matriarch.agent.runtime.MetricsText;
 import java.util.List;
 import java.util.SortedMap;

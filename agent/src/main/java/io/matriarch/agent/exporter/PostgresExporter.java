@@ -2,14 +2,13 @@ package io.matriarch.agent.exporter;
 
 import io.matriarch.agent.pgbouncer.Pgbouncer;
 import io.matriarch.agent.pgbouncer.PoolerConsole;
-import io.matriarch.agent.sidecar.Sidecar;
-import io.matriarch.agent.sidecar.SidecarFacts;
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.system.ProgramPath;
-import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.system.ProgramPath;
+import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;

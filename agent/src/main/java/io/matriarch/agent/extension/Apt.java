@@ -1,9 +1,8 @@
 package io.matriarch.agent.extension;
 
-
 import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.ProgramRunner.Result;
 import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ProgramRunner.Result;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

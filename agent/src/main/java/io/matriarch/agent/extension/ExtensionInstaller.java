@@ -1,7 +1,6 @@
 package io.matriarch.agent.extension;
 
 import io.matriarch.agent.postmaster.Programs;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,8 @@
 package io.matriarch.agent.extension;
 
-
 import io.matriarch.agent.system.ServerFiles;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,11 +38,11 @@ public final class ExtensionPackages {
     private static SortedMap<String, String> read(String file) {
         var packages = new TreeMap<String, String>();
         ServerFiles.resource(ExtensionPackages.class, file)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> List.of(line.split("\\s+")))
-                    .forEach(words -> words.subList(1, words.size())
-                            .forEach(extension -> packages.put(extension, words.getFirst())));
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> List.of(line.split("\\s+")))
+                .forEach(words ->
+                        words.subList(1, words.size()).forEach(extension -> packages.put(extension, words.getFirst())));
         return Collections.unmodifiableSortedMap(packages);
     }
 }

@@ -1,7 +1,6 @@
 package io.matriarch.agent.extension;
 
 import io.matriarch.agent.postmaster.Programs;
-
 import java.util.Collection;
 
 /** Provides the host with the packages that declared extensions need. */

@@ -1,6 +1,5 @@
 package io.matriarch.agent.extension;
 
-
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -2,7 +2,6 @@ package io.matriarch.agent.haproxy;
 
 import io.matriarch.agent.pgbouncer.Pgbouncer;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
 import io.matriarch.agent.system.OsAccount;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -31,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Sends each cancel request that HAProxy hands over to all members. HAProxy does not know which one has the session, and the others ignore
  * the request.
  */
-public record CancelRelay(Path directory, OsAccount account, Supplier<SidecarFacts> situation, BooleanSupplier poolersArePeers) {
+public record CancelRelay(
+        Path directory, OsAccount account, Supplier<SidecarFacts> situation, BooleanSupplier poolersArePeers) {
 
     /** In the directory of the instance. */
     static final String SOCKET = "cancel.sock";

@@ -1,29 +1,27 @@
 package io.matriarch.agent.haproxy;
 
-import io.matriarch.agent.sidecar.Sidecar;
-import io.matriarch.agent.sidecar.SidecarFacts;
-
 import io.matriarch.agent.access.AdmittedNetworks;
+import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Proof;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
+import io.matriarch.agent.sidecar.SidecarFacts;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.member.TlsConfig;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.core.service.VirtualIpServices;
 import io.matriarch.core.service.ServiceMembers;
 import io.matriarch.core.service.ServiceMembers.Participant;
+import io.matriarch.core.service.VirtualIpServices;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.TlsConfig;
+import io.matriarch.protocol.sidecar.BalancerSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.sidecar.ServiceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -83,8 +81,7 @@ public final class Haproxy {
 
     /** Absent where the cluster wants none. */
     public static Optional<Sidecar> of(SidecarFacts facts, boolean quietFilter, AdmittedNetworks admitted) {
-        return facts
-                .config()
+        return facts.config()
                 .settings()
                 .sidecars()
                 .balancer()
@@ -121,8 +118,8 @@ public final class Haproxy {
                         STATE_FILE,
                         "USR2",
                         new Proof("show info", "description: " + description)),
-                Optional.of(Probe.http(
-                        facts.config().address().value(), balancer.statsPort(), "/metrics?scope=global")),
+                Optional.of(
+                        Probe.http(facts.config().address().value(), balancer.statsPort(), "/metrics?scope=global")),
                 orders(facts));
     }
 
@@ -203,8 +200,7 @@ public final class Haproxy {
      * primary.
      */
     static Optional<Integer> leaderPort(SidecarFacts facts, ServiceSpec service) {
-        return facts
-                .config()
+        return facts.config()
                 .settings()
                 .sidecars()
                 .pooler()
@@ -368,8 +364,7 @@ public final class Haproxy {
     }
 
     static boolean keepsSessionsOn404(SidecarFacts facts, ServiceSpec service) {
-        return isPooled(facts, service)
-                || primaryServiceFor(facts, service).isPresent();
+        return isPooled(facts, service) || primaryServiceFor(facts, service).isPresent();
     }
 
     /** Present if a lagging standby may leave that service to the primary: the service that shows whether the primary is up. */
@@ -382,8 +377,7 @@ public final class Haproxy {
                         .isPresent()
                 && ServiceMembers.of(service, config.members(), facts.leader()).stream()
                         .anyMatch(participant -> participant.weight() > 0
-                                && facts
-                                        .leader()
+                                && facts.leader()
                                         .equals(Optional.of(participant.member().instance())));
         return services(facts).stream()
                 .filter(other -> isLimited && ServiceMembers.PRIMARY_CHECKS.contains(other.check()))
@@ -393,8 +387,8 @@ public final class Haproxy {
 
     /** The members are let in too: their agents probe the port, and they could reach the servers directly. */
     private void allowOnly(ServiceSpec service, List<String> networks) {
-        var members = facts.config().members().stream()
-                .map(member -> member.address().value());
+        var members =
+                facts.config().members().stream().map(member -> member.address().value());
         // One to a line, because HAProxy takes only 64 words.
         Stream.of(networks.stream(), members, service.address().stream())
                 .flatMap(sources -> sources)
@@ -479,8 +473,7 @@ public final class Haproxy {
 
     /** Whether the service ends at poolers, whose sessions can stay while their server is away. */
     static boolean isPooled(SidecarFacts facts, ServiceSpec service) {
-        return facts
-                .config()
+        return facts.config()
                 .settings()
                 .sidecars()
                 .pooler()

@@ -1,6 +1,5 @@
 package io.matriarch.agent.haproxy;
 
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketTimeoutException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.haproxy;
 
-
 import io.matriarch.agent.system.ProgramPath;
 import io.matriarch.agent.system.ProgramRunner;
 import java.time.Duration;
@@ -18,7 +17,8 @@ public record HaproxyVersion(int major, int minor) {
     public static Optional<HaproxyVersion> installed(ProgramRunner commands) {
         return ProgramPath.find("haproxy")
                 .map(program -> commands.run(List.of(program, "-v"), TIMEOUT))
-                .flatMap(ran -> ran instanceof ProgramRunner.Result.Exited exited ? parse(exited.output()) : Optional.empty());
+                .flatMap(ran ->
+                        ran instanceof ProgramRunner.Result.Exited exited ? parse(exited.output()) : Optional.empty());
     }
 
     public static Optional<HaproxyVersion> parse(String output) {

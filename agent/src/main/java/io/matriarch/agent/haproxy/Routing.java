@@ -1,15 +1,14 @@
 package io.matriarch.agent.haproxy;
 
+import io.matriarch.agent.haproxy.RoutingRules.Server;
 import io.matriarch.agent.rest.AgentCheck;
 import io.matriarch.agent.sidecar.FormerPrimaryProbe;
 import io.matriarch.agent.sidecar.SidecarFacts;
 import io.matriarch.agent.sidecar.SidecarState;
-
-import io.matriarch.agent.haproxy.RoutingRules.Server;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

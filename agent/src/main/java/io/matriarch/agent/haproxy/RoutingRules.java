@@ -1,11 +1,10 @@
 package io.matriarch.agent.haproxy;
 
 import io.matriarch.agent.sidecar.SidecarFacts;
-
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.service.ServiceMembers;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.core.service.ServiceMembers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.haproxy;
 
-
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

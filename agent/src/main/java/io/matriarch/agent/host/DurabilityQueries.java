@@ -1,10 +1,9 @@
 package io.matriarch.agent.host;
 
-
 import io.matriarch.agent.sql.ObjectNames;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.value.NameList;
 import io.matriarch.protocol.leadership.DurabilityReport;
+import io.matriarch.protocol.value.NameList;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.host;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.agent.RestReply;

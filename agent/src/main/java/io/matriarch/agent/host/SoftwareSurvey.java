@@ -1,17 +1,16 @@
 package io.matriarch.agent.host;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.catalog.CatalogGuard;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.value.NameList;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.host.SoftwareQuery;
 import io.matriarch.protocol.leadership.DurabilityReport;
-import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.value.NameList;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

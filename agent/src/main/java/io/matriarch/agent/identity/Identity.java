@@ -1,10 +1,9 @@
 package io.matriarch.agent.identity;
 
-
+import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.decider.DeciderKeys;
 import io.matriarch.etcd.decider.DeciderProtocol;
 import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.state.ClusterState;

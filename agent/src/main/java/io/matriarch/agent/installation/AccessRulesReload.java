@@ -1,11 +1,10 @@
 package io.matriarch.agent.installation;
 
-import io.matriarch.agent.postgres.ServerSettings;
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postmaster.Postmaster;
-import io.matriarch.agent.system.Signal;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Signal;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -48,14 +47,18 @@ public final class AccessRulesReload {
         if (postmaster.running().isEmpty() || !installation.hasDeclaredAccess(settings)) {
             return new Outcome.Done();
         }
-        if (!(sql.ask(QUERY_TIMEOUT, AccessRulesReload::ruleErrors) instanceof Sql.Answer.Value<String>(var ruleErrors))) {
+        if (!(sql.ask(QUERY_TIMEOUT, AccessRulesReload::ruleErrors)
+                instanceof Sql.Answer.Value<String>(var ruleErrors))) {
             return new Outcome.Done();
         }
         installation.recordAccessCheck(settings, ruleErrors.isEmpty());
         if (ruleErrors.isEmpty()) {
             return new Outcome.Done();
         }
-        if (!sql.ask(QUERY_TIMEOUT, AccessRulesReload::ruleErrors).toOptional().orElse("").isEmpty()) {
+        if (!sql.ask(QUERY_TIMEOUT, AccessRulesReload::ruleErrors)
+                .toOptional()
+                .orElse("")
+                .isEmpty()) {
             installation.closeAccess(settings);
         }
         return new Outcome.Failed(

@@ -1,6 +1,5 @@
 package io.matriarch.agent.installation;
 
-
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.sql.Sql;
 import java.sql.Connection;
@@ -46,7 +45,9 @@ public final class CheckpointerProof {
 
     private void prove(Supplier<Sql> connections, long before) {
         try (var sql = connections.get()) {
-            if (sql.ask(CHECKPOINT_TIMEOUT, CheckpointerProof::checkpoint).toOptional().orElse(false)) {
+            if (sql.ask(CHECKPOINT_TIMEOUT, CheckpointerProof::checkpoint)
+                    .toOptional()
+                    .orElse(false)) {
                 succeeded(before);
             }
         }

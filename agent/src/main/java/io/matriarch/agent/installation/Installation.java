@@ -1,36 +1,35 @@
 package io.matriarch.agent.installation;
 
-import io.matriarch.agent.access.AccessRules;
-import io.matriarch.agent.config.SelfSignedCertificate;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
-
-import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.access.AcceptedRules;
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.backup.BackrestFiles;
-import io.matriarch.agent.wal.DiscardedWalFile;
-import io.matriarch.agent.disk.DiskOverrides;
-import io.matriarch.agent.parameter.AutoConfiguration;
-import io.matriarch.agent.parameter.DeclaredParameters;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.Configuration.StartAs;
 import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.config.LdapPasswordFile;
-import io.matriarch.agent.postgres.MemberSettings;
-import io.matriarch.agent.directory.OwnerId;
 import io.matriarch.agent.config.PoolerVersion;
-import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.agent.sql.ReplicationLogin;
-import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.config.SelfSignedCertificate;
 import io.matriarch.agent.config.ServerTls;
+import io.matriarch.agent.directory.DataLayout;
+import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.disk.DiskOverrides;
+import io.matriarch.agent.parameter.AutoConfiguration;
+import io.matriarch.agent.parameter.DeclaredParameters;
+import io.matriarch.agent.postgres.MemberSettings;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.slot.ConsumerHold;
+import io.matriarch.agent.sql.ReplicationLogin;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.upgrade.UpgradeSettings;
+import io.matriarch.agent.wal.DiscardedWalFile;
 import io.matriarch.agent.wal.HistoryFiles;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.state.SitePair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -106,7 +105,8 @@ public final class Installation {
         return configuration(settings, standbyNames(), isDelayed());
     }
 
-    private Configuration configuration(ServerSettings settings, String standbyNames, boolean delays) throws IOException {
+    private Configuration configuration(ServerSettings settings, String standbyNames, boolean delays)
+            throws IOException {
         return new Configuration(
                 settings,
                 parameters.of(settings),
@@ -271,7 +271,8 @@ public final class Installation {
         }
     }
 
-    private void configure(ServerSettings settings, StartAs role, String standbyNames, boolean delays) throws IOException {
+    private void configure(ServerSettings settings, StartAs role, String standbyNames, boolean delays)
+            throws IOException {
         ensureCertificates(settings);
         new OwnerId(home, files).repeatInData(settings.instance().cluster());
         var configuration = configuration(settings, standbyNames, delays);
@@ -350,8 +351,7 @@ public final class Installation {
     private String hbaText(AccessRules rules, ServerSettings settings) throws IOException {
         var pools = settings.cluster().sidecars().pooler().isPresent();
         return InheritedConfiguration.of(home)
-                .map(inherited ->
-                        LdapPasswordFile.withFullPath(rules.hbaText(inherited.hbaText(), pools), home.data()))
+                .map(inherited -> LdapPasswordFile.withFullPath(rules.hbaText(inherited.hbaText(), pools), home.data()))
                 .orElseGet(rules::hbaText);
     }
 

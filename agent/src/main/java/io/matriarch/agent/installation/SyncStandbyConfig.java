@@ -1,14 +1,13 @@
 package io.matriarch.agent.installation;
 
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-
+import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.PostgresServer.Counted;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postmaster.Postmaster;
-import io.matriarch.agent.system.Signal;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Signal;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;
 import java.sql.Connection;
@@ -33,7 +32,8 @@ public final class SyncStandbyConfig {
     private final Waiting waiting;
     private final Supplier<Sql> connections;
 
-    public SyncStandbyConfig(Installation installation, Postmaster postmaster, Waiting waiting, Supplier<Sql> connections) {
+    public SyncStandbyConfig(
+            Installation installation, Postmaster postmaster, Waiting waiting, Supplier<Sql> connections) {
         this.installation = installation;
         this.postmaster = postmaster;
         this.waiting = waiting;
@@ -113,7 +113,8 @@ public final class SyncStandbyConfig {
 
     private Counted barrier(boolean first) {
         try (var sql = connections.get()) {
-            return switch (sql.ask(first ? CHECKPOINT_TIMEOUT : QUERY_TIMEOUT, connection -> barrier(connection, first))) {
+            return switch (sql.ask(
+                    first ? CHECKPOINT_TIMEOUT : QUERY_TIMEOUT, connection -> barrier(connection, first))) {
                 case Sql.Answer.Value<Optional<Lsn>>(var end) -> new Counted(new Outcome.Done(), end);
                 case Sql.Answer.TimedOut<Optional<Lsn>>() ->
                     new Counted(new Outcome.TimedOut("PostgreSQL has not reported its WAL position"), Optional.empty());

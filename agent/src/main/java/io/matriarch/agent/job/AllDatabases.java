@@ -1,10 +1,9 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.protocol.host.SoftwareQuery;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,10 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.sql.SuperuserSession;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ShortLines;
-import io.matriarch.agent.sql.SuperuserSession;
 import io.matriarch.protocol.job.JobResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -160,7 +159,8 @@ record Amcheck(JobRun run, Programs programs, Path sockets, int port, boolean is
     static ProgramRunner.Result.Exited exitOf(ProgramRunner.Result ran) throws IOException {
         return switch (ran) {
             case ProgramRunner.Result.Exited exited -> exited;
-            case ProgramRunner.Result.TimedOut(var program) -> throw new IOException(program + " was cancelled, or timed out");
+            case ProgramRunner.Result.TimedOut(var program) ->
+                throw new IOException(program + " was cancelled, or timed out");
             case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(why);
         };
     }

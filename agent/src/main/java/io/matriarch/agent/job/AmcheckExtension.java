@@ -1,8 +1,7 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.job;
 
-
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
@@ -96,7 +95,8 @@ final class BranchAccess implements AutoCloseable {
         }
         var limits = production.databases();
         var open = control.values(
-                QUERY_TIMEOUT, "SELECT oid || ' ' || datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
+                QUERY_TIMEOUT,
+                "SELECT oid || ' ' || datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2");
         var own = control.ask(QUERY_TIMEOUT, BranchSource::databases).orThrow();
         for (var row : open) {
             var oidAndName = row.split(" ", 2);
@@ -129,7 +129,8 @@ final class BranchAccess implements AutoCloseable {
     }
 
     private static BranchRoles.Catalog roles(Sql branch) throws IOException {
-        return branch.ask(QUERY_TIMEOUT, connection -> BranchRoles.read(connection, true)).orThrow();
+        return branch.ask(QUERY_TIMEOUT, connection -> BranchRoles.read(connection, true))
+                .orThrow();
     }
 
     private static void execute(Sql branch, List<String> statements) throws IOException {

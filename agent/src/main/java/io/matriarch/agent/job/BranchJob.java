@@ -1,11 +1,10 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.recovery.BackupRecovery;
 import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.system.Delay;
+import io.matriarch.agent.recovery.BackupRecovery;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.system.Delay;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.SideJob;

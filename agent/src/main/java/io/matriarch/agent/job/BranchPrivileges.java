@@ -1,6 +1,5 @@
 package io.matriarch.agent.job;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.Sql;
 import java.io.IOException;
@@ -102,7 +101,8 @@ enum BranchPrivileges {
                 "DECLARE objects NO SCROLL CURSOR WITH HOLD FOR SELECT to_jsonb(o) FROM (%s) o WHERE NOT untouched"
                         .formatted(query));
         branch.values(QUERY_TIMEOUT, "CREATE TEMPORARY VIEW branch AS " + query);
-        branch.values(QUERY_TIMEOUT, "CREATE TEMPORARY TABLE production (kind text, name text, owner name, grants jsonb)");
+        branch.values(
+                QUERY_TIMEOUT, "CREATE TEMPORARY TABLE production (kind text, name text, owner name, grants jsonb)");
         for (var page = fetch(production); !page.isEmpty(); page = fetch(production)) {
             branch.values(
                     QUERY_TIMEOUT,

@@ -1,6 +1,5 @@
 package io.matriarch.agent.job;
 
-
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.protocol.postgres.Secret;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.catalog.RolePlanner;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.MemberSettings;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
@@ -157,7 +156,9 @@ final class BranchSource implements AutoCloseable {
     }
 
     private static boolean isCurrent(Sql sql) {
-        return sql.ask(QUERY_TIMEOUT, connection -> !Sql.values(connection, IS_CURRENT).isEmpty())
+        return sql.ask(
+                        QUERY_TIMEOUT,
+                        connection -> !Sql.values(connection, IS_CURRENT).isEmpty())
                 .toOptional()
                 .orElse(false);
     }

@@ -1,16 +1,15 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.system.AgentSession;
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.directory.Tablespaces;
+import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.AgentSession;
 import io.matriarch.agent.system.Delay;
 import io.matriarch.agent.system.Periodic;
 import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.sql.Sql;
-import io.matriarch.agent.directory.Tablespaces;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,8 +116,10 @@ record CheckJob(JobRun run) {
                 .formatted(
                         Quoting.connectionValue(settings.address().value()),
                         settings.cluster().port(),
-                        Quoting.connectionValue(
-                                settings.cluster().databaseSettings().replicationRole().value()),
+                        Quoting.connectionValue(settings.cluster()
+                                .databaseSettings()
+                                .replicationRole()
+                                .value()),
                         Quoting.connectionValue(passwordFile().toString()),
                         Amcheck.APPLICATION);
         var environment = new TreeMap<String, String>();

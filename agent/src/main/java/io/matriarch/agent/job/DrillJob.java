@@ -1,11 +1,10 @@
 package io.matriarch.agent.job;
 
-
+import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.recovery.BackupRecovery;
-import io.matriarch.agent.system.Periodic;
-import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.system.Periodic;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.SideJob;
 import java.io.IOException;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.job;
 
-
+import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.system.DiskSpace;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Signal;
-import io.matriarch.agent.directory.Tablespaces;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.core.recovery.ScratchSpace;
+import io.matriarch.protocol.id.OperationId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

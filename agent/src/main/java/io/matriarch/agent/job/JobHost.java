@@ -1,14 +1,13 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.backup.PageDamage;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.backup.PageDamage;
 import io.matriarch.agent.recovery.RestoreSources;
-import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import java.time.InstantSource;
 import java.util.stream.Stream;
 

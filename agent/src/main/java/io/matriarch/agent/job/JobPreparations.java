@@ -1,9 +1,8 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.backup.Archiver;
 import io.matriarch.agent.backup.BackupExpiry;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.JobPreparation;
 import io.matriarch.protocol.job.SideJob;

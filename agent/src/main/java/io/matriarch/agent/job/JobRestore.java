@@ -1,19 +1,18 @@
 package io.matriarch.agent.job;
 
-
 import io.matriarch.agent.backup.BackrestRepository;
 import io.matriarch.agent.recovery.BackupRecovery;
 import io.matriarch.agent.recovery.InvalidDatabases;
 import io.matriarch.agent.recovery.RestoreCheck;
 import io.matriarch.agent.recovery.RestoreSources;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.job.JobResult;
-import io.matriarch.protocol.job.JobPreparation;
 import io.matriarch.protocol.backup.RecoveryProgress;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.job.JobPreparation;
+import io.matriarch.protocol.job.JobResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

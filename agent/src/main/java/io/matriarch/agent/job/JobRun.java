@@ -1,12 +1,11 @@
 package io.matriarch.agent.job;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.value.NameList;
+import io.matriarch.protocol.backup.RecoveryProgress;
+import io.matriarch.protocol.job.JobPreparation;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.JobStatus;
-import io.matriarch.protocol.job.JobPreparation;
-import io.matriarch.protocol.backup.RecoveryProgress;
+import io.matriarch.protocol.value.NameList;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -1,17 +1,16 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.system.AgentSession;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.disk.DiskOverrides;
-import io.matriarch.agent.postmaster.Postmaster;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postmaster.Postmaster;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.system.AgentSession;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Signal;
-import io.matriarch.agent.sql.Sql;
-import io.matriarch.agent.sql.SuperuserSession;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.file.Files;

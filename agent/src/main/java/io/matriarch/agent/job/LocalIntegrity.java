@@ -1,23 +1,22 @@
 package io.matriarch.agent.job;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.IntegrityWork;
 import io.matriarch.agent.backup.ArchiveWatch;
 import io.matriarch.agent.backup.Archiver;
 import io.matriarch.agent.backup.BackrestRepository;
 import io.matriarch.agent.backup.BackupExpiry;
+import io.matriarch.agent.host.SoftwareSurvey;
+import io.matriarch.agent.postgres.IntegrityWork;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.recovery.RestoreCheck;
 import io.matriarch.agent.recovery.RestoreSources;
-import io.matriarch.agent.host.SoftwareSurvey;
+import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.system.Delay;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.RestoreQuery;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.report.IntegrityReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

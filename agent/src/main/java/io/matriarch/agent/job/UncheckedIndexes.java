@@ -1,12 +1,11 @@
 package io.matriarch.agent.job;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.ObjectNames;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.value.NameList;
 import io.matriarch.protocol.host.SoftwareQuery;
 import io.matriarch.protocol.job.JobResult;
+import io.matriarch.protocol.value.NameList;
 import java.io.IOException;
 import java.time.Duration;
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.login;
 
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

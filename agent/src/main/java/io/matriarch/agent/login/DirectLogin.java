@@ -1,11 +1,10 @@
 package io.matriarch.agent.login;
 
-
-import io.matriarch.agent.sql.UnixSocket;
-import io.matriarch.agent.sql.SuperuserSession;
-import io.matriarch.agent.system.AgentSession;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.sql.UnixSocket;
 import io.matriarch.agent.sql.UnixSocketFactory;
+import io.matriarch.agent.system.AgentSession;
 import io.matriarch.protocol.member.AgentConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -89,8 +88,8 @@ final class DirectLogin {
 
     /** A connection that is closed at once takes no slot, and is not logged. */
     private boolean wakePostmaster(AgentConfig config) {
-        try (var _ = UnixSocket.connect(UnixSocketFactory.socketIn(
-                                home.sockets(), config.settings().port())
+        try (var _ = UnixSocket.connect(
+                UnixSocketFactory.socketIn(home.sockets(), config.settings().port())
                         .toString())) {
             return true;
         } catch (IOException notConnected) {

@@ -1,9 +1,8 @@
 package io.matriarch.agent.login;
 
-
 import io.matriarch.agent.sql.UnixSocketFactory;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.Secret;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.login;
 
-
 import io.matriarch.agent.access.AccessWatch;
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

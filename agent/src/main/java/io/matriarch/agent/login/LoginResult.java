@@ -1,6 +1,5 @@
 package io.matriarch.agent.login;
 
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.login;
 
-
 import org.postgresql.plugin.AuthenticationPlugin;
 import org.postgresql.plugin.AuthenticationRequestType;
 import org.postgresql.util.PSQLException;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.login;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.sql.UnixSocketFactory;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.postgres.DatabaseSpec;
-import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.DatabaseSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.sidecar.PoolerSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.logs;
 
-
 import io.matriarch.agent.directory.DataLocation;
 import io.matriarch.agent.postmaster.ServerLog;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.logs;
 
-
 import io.matriarch.agent.logs.LogTail.Place;
 import io.matriarch.etcd.json.ProtocolJson;
 import java.io.IOException;

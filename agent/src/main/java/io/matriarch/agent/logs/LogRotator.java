@@ -1,6 +1,5 @@
 package io.matriarch.agent.logs;
 
-
 import io.matriarch.agent.disk.LogCollector;
 import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.logs;
 
-
-import io.matriarch.agent.system.Redaction;
 import io.matriarch.agent.logs.LogTail.Piece;
 import io.matriarch.agent.rest.MetricsPort;
 import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.system.Redaction;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.sidecar.LogsSpec;
-import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.logs;
 
-
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;

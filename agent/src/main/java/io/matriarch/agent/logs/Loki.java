@@ -1,6 +1,5 @@
 package io.matriarch.agent.logs;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.logs;
 
-
 import io.matriarch.agent.runtime.MetricsText;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.mirror;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

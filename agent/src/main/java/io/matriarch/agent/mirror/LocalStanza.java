@@ -1,6 +1,5 @@
 package io.matriarch.agent.mirror;
 
-
 import io.matriarch.agent.backup.BackrestRepository;
 import io.matriarch.agent.backup.Repositories;
 import java.io.IOException;

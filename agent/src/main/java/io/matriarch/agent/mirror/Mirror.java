@@ -1,13 +1,12 @@
 package io.matriarch.agent.mirror;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.backup.BackrestRepository;
 import io.matriarch.agent.backup.BackupExpiry;
-import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.backup.BackrestOptions;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.backup.BackrestOptions;
+import io.matriarch.protocol.member.Member;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +53,10 @@ public final class Mirror {
                 .backups()
                 .flatMap(BackrestOptions::mirrored)
                 .filter(_ -> settings.cluster().databaseSettings().upstream().isEmpty())
-                .filter(_ -> settings.members().stream().filter(Member::mayBePromoted).count() > 1)
+                .filter(_ -> settings.members().stream()
+                                .filter(Member::mayBePromoted)
+                                .count()
+                        > 1)
                 .filter(_ -> Member.of(settings.instance(), settings.members())
                         .filter(Member::mayBePromoted)
                         .isPresent());

@@ -1,16 +1,15 @@
 package io.matriarch.agent.mirror;
 
-
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postmaster.Programs;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.backup.BackrestRepository;
 import io.matriarch.agent.backup.Repositories;
 import io.matriarch.agent.backup.StanzaOwnership;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.core.time.Ticker;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.mirror;
 
-
 import io.matriarch.agent.backup.BackrestRepository;
+import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.system.DiskSpace;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.sql.Sql;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.disk.DiskLimits;
+import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

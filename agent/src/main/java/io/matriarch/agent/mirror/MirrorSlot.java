@@ -1,6 +1,5 @@
 package io.matriarch.agent.mirror;
 
-
 import io.matriarch.agent.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

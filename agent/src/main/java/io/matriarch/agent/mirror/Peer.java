@@ -1,10 +1,9 @@
 package io.matriarch.agent.mirror;
 
-
-import io.matriarch.agent.system.AgentSession;
-import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.system.AgentSession;
+import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.protocol.id.InstanceId;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;

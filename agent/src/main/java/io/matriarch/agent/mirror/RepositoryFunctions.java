@@ -1,10 +1,9 @@
 package io.matriarch.agent.mirror;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.mirror;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.mirror;
 
-
 import io.matriarch.agent.system.DiskSpace;
 import io.matriarch.agent.system.Inodes;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.disk.DiskLimits;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.disk.DiskLimits;
+import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

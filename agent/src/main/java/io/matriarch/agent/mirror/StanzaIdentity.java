@@ -1,6 +1,5 @@
 package io.matriarch.agent.mirror;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import java.util.Optional;
 import java.util.Set;

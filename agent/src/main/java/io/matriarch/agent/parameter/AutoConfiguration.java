@@ -1,11 +1,10 @@
 package io.matriarch.agent.parameter;
 
-
 import io.matriarch.agent.backup.BackrestFiles;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.postgres.FixedParameters;
+import io.matriarch.protocol.report.ParameterReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

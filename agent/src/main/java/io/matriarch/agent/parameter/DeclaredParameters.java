@@ -1,20 +1,19 @@
 package io.matriarch.agent.parameter;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postmaster.Programs;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.config.Parameters;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.upgrade.UpgradeSettings;
 import io.matriarch.protocol.report.DatabaseObjectsReport;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DefaultParameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.parameter;
 
-
 import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.sql.Sql;
 import java.nio.file.Files;

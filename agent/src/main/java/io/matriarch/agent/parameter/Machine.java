@@ -1,6 +1,5 @@
 package io.matriarch.agent.parameter;
 
-
 import com.sun.management.OperatingSystemMXBean;
 import io.matriarch.agent.system.DiskSpace;
 import io.matriarch.protocol.report.ResourceHeadroom.Disk;

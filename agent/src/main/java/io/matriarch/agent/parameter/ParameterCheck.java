@@ -1,9 +1,8 @@
 package io.matriarch.agent.parameter;
 
-
+import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.parameter;
 
-
 import io.matriarch.protocol.report.ParameterReport;
 import java.sql.Connection;
 import java.sql.SQLException;

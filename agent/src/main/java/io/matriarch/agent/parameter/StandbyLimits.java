@@ -1,6 +1,5 @@
 package io.matriarch.agent.parameter;
 
-
 import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.protocol.report.PostgresReport;
 import java.sql.Connection;
@@ -16,7 +15,6 @@ import java.util.Map;
  * @see <a href="https://www.postgresql.org/docs/15/hot-standby.html#HOT-STANDBY-ADMIN">Administrator's overview</a>
  */
 public final class StandbyLimits {
-
 
     private StandbyLimits() {}
 

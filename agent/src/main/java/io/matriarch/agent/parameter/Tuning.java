@@ -1,6 +1,5 @@
 package io.matriarch.agent.parameter;
 
-
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.postgres.TuningSpec.Kind;
 import java.util.SortedMap;

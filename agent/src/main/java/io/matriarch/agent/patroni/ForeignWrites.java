@@ -1,6 +1,5 @@
 package io.matriarch.agent.patroni;
 
-
 import io.matriarch.protocol.agent.RestRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,21 +1,19 @@
 package io.matriarch.agent.patroni;
 
-
-import io.matriarch.agent.system.PlainJson;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.agent.system.PlainJson;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.SecretParameters;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.postgres.SecretParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.math.BigDecimal;
 import java.time.Instant;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.patroni;
 
-
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.member.MemberNames;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import java.util.Optional;
 
 /** Matriarch's states and roles in Patroni's vocabulary. */

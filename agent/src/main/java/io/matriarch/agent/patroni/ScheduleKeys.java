@@ -1,6 +1,5 @@
 package io.matriarch.agent.patroni;
 
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.core.cluster.RestRequests;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.patroni;
 
-
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;

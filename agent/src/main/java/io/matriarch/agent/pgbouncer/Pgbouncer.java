@@ -1,26 +1,25 @@
 package io.matriarch.agent.pgbouncer;
 
-import io.matriarch.agent.sidecar.Sidecar;
-import io.matriarch.agent.sidecar.SidecarFacts;
-
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.access.HostAccess;
 import io.matriarch.agent.access.PoolerHba;
-import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.catalog.PasswordLookup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
-import io.matriarch.protocol.member.Member;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.core.service.PoolLimits;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.AccessSpec;
-import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.postgres.RoleSpec;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
-import io.matriarch.protocol.postgres.RoleSpec;
-import io.matriarch.core.service.PoolLimits;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,10 +73,9 @@ public final class Pgbouncer {
 
     /** For the newest version; see {@link PoolerReload#forVersion}. None where the cluster wants none. */
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-public  // what Detour.follow returns
+    public // what Detour.follow returns
     static List<Sidecar> of(SidecarFacts facts, Optional<InstanceId> detour, HostAccess access) {
-        return facts
-                .config()
+        return facts.config()
                 .settings()
                 .sidecars()
                 .pooler()
@@ -113,8 +111,7 @@ public  // what Detour.follow returns
         var self = Optional.of(facts.config().instance());
         var isWithdrawn = Member.statusIn(facts.config()).isPresent();
         // The clients of an offline or a delayed member do not belong on the primary.
-        var mayForward = Member.of(
-                        facts.config().instance(), facts.config().members())
+        var mayForward = Member.of(facts.config().instance(), facts.config().members())
                 .filter(Member::mayBePromoted)
                 .isPresent();
         var server = facts.leader().filter(_ -> isWithdrawn && mayForward).or(() -> self);

@@ -1,6 +1,5 @@
 package io.matriarch.agent.pgbouncer;
 
-
 import static io.matriarch.agent.pgbouncer.SessionQueue.number;
 
 import io.matriarch.agent.system.Waiting;
@@ -55,7 +54,8 @@ public final class PoolWatch implements AutoCloseable {
     }
 
     /** Returns the pool whose clients it has refused. */
-    public Optional<SortedMap<String, String>> refuseExcess(List<SortedMap<String, String>> pools, BooleanSupplier isHeld) {
+    public Optional<SortedMap<String, String>> refuseExcess(
+            List<SortedMap<String, String>> pools, BooleanSupplier isHeld) {
         var console = session;
         if (console == null) {
             return Optional.empty();

@@ -1,8 +1,7 @@
 package io.matriarch.agent.pgbouncer;
 
-import io.matriarch.agent.sidecar.Sidecar;
-
 import io.matriarch.agent.access.HostAccess;
+import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.system.Waiting;
 import io.matriarch.etcd.runtime.Deadline;
 import java.io.Closeable;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.pgbouncer;
 
-
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.matriarch.agent.pgbouncer;
 
-import io.matriarch.agent.sidecar.Sidecar;
-
 import io.matriarch.agent.config.PoolerVersion;
+import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import java.util.ArrayList;
 import java.util.List;

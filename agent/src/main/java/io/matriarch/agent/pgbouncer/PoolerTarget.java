@@ -1,9 +1,8 @@
 package io.matriarch.agent.pgbouncer;
 
-
+import io.matriarch.core.service.PoolLimits;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
-import io.matriarch.core.service.PoolLimits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

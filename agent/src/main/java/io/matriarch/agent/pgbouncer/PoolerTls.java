@@ -1,18 +1,17 @@
 package io.matriarch.agent.pgbouncer;
 
-
 import io.matriarch.agent.access.PoolerHba;
 import io.matriarch.agent.config.SelfSignedCertificate;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.TlsConfig;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.postgres.AccessRule;
-import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.postgres.SslMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.Encryption;
-import io.matriarch.protocol.postgres.SslMode;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.SitePair;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.pgbouncer;
 
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

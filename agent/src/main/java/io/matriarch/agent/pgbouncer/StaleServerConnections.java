@@ -1,7 +1,6 @@
 package io.matriarch.agent.pgbouncer;
 
 import io.matriarch.agent.sidecar.FormerPrimaryProbe;
-
 import io.matriarch.agent.system.Waiting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -61,13 +60,14 @@ public final class StaleServerConnections {
     }
 
     /** To be called right after {@code RELOAD} and {@code RESUME}. */
-    public static StaleServerConnections toFormerPrimary(PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) {
+    public static StaleServerConnections toFormerPrimary(
+            PoolerConsole console, Waiting waiting, FormerPrimaryProbe probe) {
         return new StaleServerConnections(console, waiting, probe::canFinishTransactions, true);
     }
 
     /** Closes those to any unreachable host, as in a partition that leads to no failover. */
-    public static void closeAlsoToPrimary(PoolerConsole console, Waiting waiting, Predicate<InetSocketAddress> reachable)
-            throws IOException {
+    public static void closeAlsoToPrimary(
+            PoolerConsole console, Waiting waiting, Predicate<InetSocketAddress> reachable) throws IOException {
         new StaleServerConnections(console, waiting, reachable, false).close();
     }
 

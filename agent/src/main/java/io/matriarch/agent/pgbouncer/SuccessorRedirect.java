@@ -1,16 +1,15 @@
 package io.matriarch.agent.pgbouncer;
 
 import io.matriarch.agent.rest.AgentCheck;
-import io.matriarch.agent.sidecar.SidecarFacts;
-
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.sidecar.PrimaryChange;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.member.Member;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -156,8 +155,8 @@ public final class SuccessorRedirect {
     }
 
     private static String ask(AgentConfig config, Request asked, Member member) {
-        var response = AgentCheck.get(
-                config, member, ServiceMembers.POOLED_SUCCESSOR_CHECK + "?epoch=" + asked.epoch.value());
+        var response =
+                AgentCheck.get(config, member, ServiceMembers.POOLED_SUCCESSOR_CHECK + "?epoch=" + asked.epoch.value());
         asked.isConfirmed = AgentCheck.hasStatus(response, CONFIRMED);
         return response;
     }

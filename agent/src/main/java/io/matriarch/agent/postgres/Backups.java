@@ -1,12 +1,11 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;
 import java.util.function.Consumer;
 

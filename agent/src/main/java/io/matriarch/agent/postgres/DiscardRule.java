@@ -1,14 +1,13 @@
 package io.matriarch.agent.postgres;
 
-
-import io.matriarch.agent.postgres.TimelineCompatibility.TimelineRange;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.TimelineCompatibility.TimelineRange;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.wal.LastLeader;
 import io.matriarch.protocol.wal.RecordedHistory;
 import io.matriarch.protocol.wal.WalPosition;
-import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.protocol.wal.LastLeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,8 @@ import java.util.Optional;
  *
  * @param theirs the timeline history of the primary, or of the upstream of a standby cluster
  */
-public record DiscardRule(TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, Grounds grounds, Facts facts) {
+public record DiscardRule(
+        TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, Grounds grounds, Facts facts) {
 
     /**
      * What the agent knows of the decisions.

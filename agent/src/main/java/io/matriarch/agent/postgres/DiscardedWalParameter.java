@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.wal.DiscardableWal;
 import java.util.Optional;
@@ -44,7 +43,8 @@ public final class DiscardedWalParameter {
      * timeline of an aborted promotion, or of one by hand. A member that has stayed with a former upstream relays that one's decisions, which
      * concern other timelines of the same numbers.
      */
-    public static Optional<Timeline> successorOf(TimelineCompatibility.WalHistory primary, String value, TimelineCompatibility.WalHistory member) {
+    public static Optional<Timeline> successorOf(
+            TimelineCompatibility.WalHistory primary, String value, TimelineCompatibility.WalHistory member) {
         var own = primary.history().current();
         return read(value, member)
                 .filter(givenUp -> givenUp.system().equals(primary.system())

@@ -1,10 +1,9 @@
 package io.matriarch.agent.postgres;
 
-
-import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.report.IntegrityReport;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.state.SitePair;

@@ -1,11 +1,9 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.backup.RecoveryProgress;
+import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -13,8 +11,9 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.backup.RecoveryProgress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 /**
  * Names and values as text of SQL and of configuration files.
  *

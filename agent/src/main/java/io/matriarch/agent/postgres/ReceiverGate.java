@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSettings;

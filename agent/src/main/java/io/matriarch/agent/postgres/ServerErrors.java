@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.protocol.report.PostgresReport;
 
 /** Recognizes the failures that a server reports by their text. */

@@ -1,19 +1,18 @@
 package io.matriarch.agent.postgres;
 
-
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.member.PasswordChange;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.member.TlsConfig;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.member.PasswordChange;
+import io.matriarch.protocol.member.TlsConfig;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Withers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.postgres;
 
-
+import io.matriarch.core.recovery.WalPath;
+import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.SystemArchive;
-import io.matriarch.core.recovery.WalPath;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

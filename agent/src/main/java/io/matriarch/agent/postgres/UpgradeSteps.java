@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;

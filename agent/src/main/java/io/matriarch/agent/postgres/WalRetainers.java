@@ -1,9 +1,8 @@
 package io.matriarch.agent.postgres;
 
-
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.member.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -48,13 +47,15 @@ public final class WalRetainers {
     public static boolean dependsOn(String applicationName, List<Member> members) {
         return members.stream()
                 .filter(member -> StandbyName.isOf(member.instance(), applicationName))
-                .noneMatch(member -> cascadingUpstream(member, members).isEmpty() && !isCascadingUpstream(member.instance(), members));
+                .noneMatch(member -> cascadingUpstream(member, members).isEmpty()
+                        && !isCascadingUpstream(member.instance(), members));
     }
 
     private static boolean isCascadingUpstream(InstanceId instance, List<Member> members) {
         return members.stream()
-                .anyMatch(
-                        other -> cascadingUpstream(other, members).filter(instance::equals).isPresent());
+                .anyMatch(other -> cascadingUpstream(other, members)
+                        .filter(instance::equals)
+                        .isPresent());
     }
 
     /** A delayed standby would pass WAL on late, so it is never an upstream. */

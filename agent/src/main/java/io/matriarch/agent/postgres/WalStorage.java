@@ -1,13 +1,12 @@
 package io.matriarch.agent.postgres;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.WalDamage;
-import io.matriarch.protocol.wal.DiscardableWal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postmaster;
 
-
 import io.matriarch.agent.system.ProgramRunner;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 package io.matriarch.agent.postmaster;
 
 import io.matriarch.agent.system.ProgramRunner;
-
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.report.PostgresReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +86,8 @@ public final class InstalledVersion {
     }
 
     private static Optional<ServerVersion> ask(ProgramRunner commands, Path program) {
-        return commands.run(List.of(program.toString(), "--version"), TIMEOUT) instanceof ProgramRunner.Result.Exited exited
+        return commands.run(List.of(program.toString(), "--version"), TIMEOUT)
+                        instanceof ProgramRunner.Result.Exited exited
                 ? parse(exited.output())
                 : Optional.empty();
     }

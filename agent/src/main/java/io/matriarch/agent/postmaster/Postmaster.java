@@ -1,13 +1,12 @@
 package io.matriarch.agent.postmaster;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProcessExit;
+import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Signal;
-
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
 import io.matriarch.etcd.runtime.Deadline;
 import java.io.File;

@@ -2,7 +2,6 @@ package io.matriarch.agent.postmaster;
 
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.system.OsAccount;
-
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.protocol.backup.TestedVersions;
 import java.io.IOException;

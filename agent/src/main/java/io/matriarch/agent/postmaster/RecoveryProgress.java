@@ -1,8 +1,7 @@
 package io.matriarch.agent.postmaster;
 
-import io.matriarch.agent.system.ServerProcesses;
-
 import io.matriarch.agent.system.Processes;
+import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Waiting;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.matriarch.agent.postmaster;
 
 import io.matriarch.agent.postgres.ServerErrors;
-
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.io.IOException;
@@ -45,7 +44,6 @@ public final class ServerLog {
     /** Matches without the detail that follows, which quotes a user's statement. */
     private static final Pattern KILLED = Pattern.compile(
             "[A-Za-z][A-Za-z ]{0,40}(?:\"[\\w ]{1,64}\" )?\\(PID \\d{1,10}\\) was terminated by signal \\d{1,2}(?:: [A-Za-z ]{1,40})?");
-
 
     private final Path data;
     private final Path stderr;
@@ -143,7 +141,8 @@ public final class ServerLog {
                 .map(message -> message.split("\n|\\\\n", 2)[0])
                 .filter(OF_THE_SERVER.asPredicate().and(wanted))
                 .reduce((_, later) -> later)
-                .map(message -> ServerErrors.QUOTED + message.substring(0, Math.min(MAX_MESSAGE_LENGTH, message.length())));
+                .map(message ->
+                        ServerErrors.QUOTED + message.substring(0, Math.min(MAX_MESSAGE_LENGTH, message.length())));
     }
 
     private String tail(Path file) {

@@ -1,11 +1,10 @@
 package io.matriarch.agent.postmaster;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.system.Durations;
+import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Signal;
-
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
 import io.matriarch.etcd.runtime.Deadline;
 import java.time.Duration;

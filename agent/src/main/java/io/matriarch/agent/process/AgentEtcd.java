@@ -1,20 +1,19 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.etcd.vip.EtcdVirtualIpKey;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdAdmission;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.lease.EtcdLeaderLease;
 import io.matriarch.etcd.lease.LeaderLease;
 import io.matriarch.etcd.move.ClusterKeyspace;
-import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.move.EtcdFollower;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.etcd.vip.EtcdVirtualIpKey;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

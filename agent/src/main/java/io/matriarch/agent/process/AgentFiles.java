@@ -1,27 +1,23 @@
 package io.matriarch.agent.process;
 
 import io.matriarch.agent.state.PersistedState;
-
-import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.OsAccount;
-import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The agent's own files, in {@code <base>/<instance>/agent}, which only its user can read: {@code config.json}, {@code
@@ -139,7 +135,9 @@ public final class AgentFiles implements AutoCloseable {
     PersistedState persistedState() throws IOException {
         var file = directory.resolve("state.json");
         ServerFiles.sync(directory);
-        return Files.exists(file) ? ProtocolJson.read(Files.readString(file), PersistedState.class) : PersistedState.NONE;
+        return Files.exists(file)
+                ? ProtocolJson.read(Files.readString(file), PersistedState.class)
+                : PersistedState.NONE;
     }
 
     /**

@@ -1,11 +1,21 @@
 package io.matriarch.agent.process;
 
 import io.matriarch.agent.control.ControlServer;
+import io.matriarch.agent.decider.OwnView;
+import io.matriarch.agent.postgres.Backups;
+import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.rest.MemberProbe;
 import io.matriarch.agent.rules.AgentDecider;
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.rules.LogMessages;
 import io.matriarch.agent.rules.MessageHandler;
+import io.matriarch.agent.rules.SideFeatureFailure;
 import io.matriarch.agent.rules.Step;
+import io.matriarch.agent.runtime.Failures;
+import io.matriarch.agent.runtime.RoutineThreads;
+import io.matriarch.agent.runtime.SerialWorker;
 import io.matriarch.agent.state.Action;
 import io.matriarch.agent.state.Input;
 import io.matriarch.agent.state.LeaseAnswer;
@@ -13,40 +23,29 @@ import io.matriarch.agent.state.LeaseCall;
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-
-import io.matriarch.agent.decider.OwnView;
-import io.matriarch.agent.runtime.RoutineThreads;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.watchdog.FenceWatch;
 import io.matriarch.agent.watchdog.WatchdogClient;
-import io.matriarch.agent.runtime.Failures;
-import io.matriarch.agent.runtime.SerialWorker;
-import io.matriarch.agent.rules.SideFeatureFailure;
-import io.matriarch.agent.postgres.Backups;
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.rest.MemberProbe;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.drain.ClientsReport;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.etcd.runtime.TcpProbe;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.drain.ClientsReport;
+import io.matriarch.protocol.etcd.LeaseTimings;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -310,7 +309,8 @@ final class AgentLoop {
                                         .map(result -> new HostProbe(address, result)))));
             case Action.ProbeMember(var id, var member, var timeout) -> probe(id, member, timeout);
             case Action.CheckRepository(var id, var settings, var leads) ->
-                inBackground("archive", () -> inputs.add(new Input.RepositoryChecked(id, checkRepository(settings, leads))));
+                inBackground(
+                        "archive", () -> inputs.add(new Input.RepositoryChecked(id, checkRepository(settings, leads))));
             case Action.Backup(var id, var settings, var type, var takesOver) ->
                 jobs.start(
                         "backup", id, () -> inputs.add(new Input.BackedUp(id, backUp(id, settings, type, takesOver))));
@@ -345,7 +345,8 @@ final class AgentLoop {
             case Action.Report(var report) -> {
                 ports.control().broadcast(withClients(new FromAgent.Reported(report)));
                 ports.onReport()
-                        .accept(new OwnView(state.config(), state.persisted().assignment(), report, state.isReplaced()));
+                        .accept(new OwnView(
+                                state.config(), state.persisted().assignment(), report, state.isReplaced()));
             }
             case Action.Publish(var report, var leader) -> ports.publisher().publish(report, leader, state.config());
             case Action.Exit() -> {
@@ -371,8 +372,7 @@ final class AgentLoop {
     private FromAgent withClients(FromAgent message) {
         try {
             return message instanceof FromAgent.Reported(var report)
-                    ? new FromAgent.Reported(
-                            report.withClients(ports.clients().get()))
+                    ? new FromAgent.Reported(report.withClients(ports.clients().get()))
                     : message;
         } catch (RuntimeException bug) {
             failures.warn("the report on clients", bug);

@@ -1,46 +1,42 @@
 package io.matriarch.agent.process;
 
-
 import com.google.common.hash.Hashing;
 import io.matriarch.agent.callback.CallbackRunner;
+import io.matriarch.agent.directory.DataLocation;
+import io.matriarch.agent.exporter.PoolerExporter;
+import io.matriarch.agent.extension.ExtensionInstaller;
 import io.matriarch.agent.identity.IdentityGuard;
-import io.matriarch.agent.watchdog.WatchdogLink;
-import io.matriarch.agent.watchdog.WatchdogProcess;
-import io.matriarch.agent.runtime.Failures;
 import io.matriarch.agent.logs.LogRotator;
 import io.matriarch.agent.logs.LogShipper;
-import io.matriarch.agent.server.Backrest;
-import io.matriarch.agent.directory.DataLocation;
-import io.matriarch.agent.extension.ExtensionInstaller;
-import io.matriarch.agent.server.LocalPostgres;
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.postgres.IntegrityWork;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.postgres.IntegrityWork;
-import io.matriarch.agent.system.HeapTrimmer;
-import io.matriarch.agent.system.ServerProcesses;
-import io.matriarch.agent.vip.VirtualIpKeeper;
-import io.matriarch.agent.exporter.PoolerExporter;
-import io.matriarch.agent.supervisor.SidecarSupervisor;
 import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.runtime.Failures;
+import io.matriarch.agent.server.Backrest;
+import io.matriarch.agent.server.LocalPostgres;
+import io.matriarch.agent.supervisor.SidecarSupervisor;
+import io.matriarch.agent.system.HeapTrimmer;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ServerProcesses;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.agent.vip.VirtualIpKeeper;
+import io.matriarch.agent.watchdog.WatchdogLink;
+import io.matriarch.agent.watchdog.WatchdogProcess;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.LeaderLease;
+import io.matriarch.etcd.runtime.CarrierThreads;
+import io.matriarch.etcd.runtime.ClassPath;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.CarrierThreads;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.ClassPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TimeZone;
@@ -196,10 +192,12 @@ public final class AgentMain {
                         ticker,
                         Pause.real(),
                         InstantSource.system());
-                var watchdog = new WatchdogLink(new WatchdogProcess(files.watchdogSocket(), home.data(), agent), waiting);
+                var watchdog =
+                        new WatchdogLink(new WatchdogProcess(files.watchdogSocket(), home.data(), agent), waiting);
                 var sidecars = new SidecarSupervisor(home, account, waiting, conditions);
                 var address = new VirtualIpKeeper(config.instance(), dcs.addressKey(), ticker, conditions);
-                var etcd = new EtcdMaintenance(dcs.lease(), dcs.addressKey()::compacts, conditions, ticker, Pause.real());
+                var etcd =
+                        new EtcdMaintenance(dcs.lease(), dcs.addressKey()::compacts, conditions, ticker, Pause.real());
                 var callbacks = new CallbackRunner(config.instance(), home.directory(), account, conditions);
                 var poolers = new PoolerExporter(home.directory(), waiting, conditions);
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), conditions);

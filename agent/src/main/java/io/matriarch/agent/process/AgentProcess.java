@@ -2,42 +2,41 @@ package io.matriarch.agent.process;
 
 import io.matriarch.agent.control.ControlServer;
 import io.matriarch.agent.control.OrchestratorCalls;
-import io.matriarch.agent.rules.AgentState;
-import io.matriarch.agent.rules.Availability;
-import io.matriarch.agent.rules.SiteClients;
-import io.matriarch.agent.state.Input;
-
-import io.matriarch.agent.identity.IdentityGuard;
-import io.matriarch.agent.watchdog.FenceWatch;
-import io.matriarch.agent.watchdog.WatchdogClient;
-import io.matriarch.agent.runtime.Failures;
-import io.matriarch.agent.runtime.SerialWorker;
-import io.matriarch.agent.postgres.Backups;
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.site.SiteProbe;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.postgres.IntegrityWork;
 import io.matriarch.agent.drain.DrainWorker;
 import io.matriarch.agent.host.HostShutdown;
+import io.matriarch.agent.identity.IdentityGuard;
+import io.matriarch.agent.postgres.Backups;
+import io.matriarch.agent.postgres.IntegrityWork;
+import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
 import io.matriarch.agent.rest.WriteApi;
+import io.matriarch.agent.rules.AgentState;
+import io.matriarch.agent.rules.Availability;
+import io.matriarch.agent.rules.SiteClients;
+import io.matriarch.agent.runtime.Failures;
+import io.matriarch.agent.runtime.SerialWorker;
+import io.matriarch.agent.site.SiteProbe;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.tls.CertificateWatch;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
+import io.matriarch.agent.watchdog.FenceWatch;
+import io.matriarch.agent.watchdog.WatchdogClient;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.LeaderLease;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.report.Condition;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.drain.Reconnection;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,7 +221,11 @@ final class AgentProcess {
                     own -> decider.ifPresent(thread -> thread.reported(own)));
             var seed = clock.instant().toEpochMilli() ^ config.instance().hashCode();
             var loop = new AgentLoop(
-                    AgentState.initial(config, persisted, watchdogDeadline, seed, ticker.nanos()), inputs, outlets, failures, ticker);
+                    AgentState.initial(config, persisted, watchdogDeadline, seed, ticker.nanos()),
+                    inputs,
+                    outlets,
+                    failures,
+                    ticker);
             sideFeatures.begin(inputs::add);
             files.announce(socket);
             running.accept(loop::end);
@@ -255,7 +258,8 @@ final class AgentProcess {
             var serverStops = state.work().isStopping() || state.server().isDown();
             failures.isolate("the sidecars", () -> sideFeatures.considerSidecars(state, now));
             failures.isolate("the drain of clients", () -> drains.consider(state.config(), serverStops));
-            failures.isolate("the PgBouncer exporter", () -> sideFeatures.poolers().consider(state.config()));
+            failures.isolate(
+                    "the PgBouncer exporter", () -> sideFeatures.poolers().consider(state.config()));
         });
     }
 
@@ -271,7 +275,8 @@ final class AgentProcess {
         return new DrainWorker(
                 home(),
                 config,
-                new DrainWorker.Poolers(sideFeatures.sidecars()::holdClients, sideFeatures.sidecars()::pooledTransactions),
+                new DrainWorker.Poolers(
+                        sideFeatures.sidecars()::holdClients, sideFeatures.sidecars()::pooledTransactions),
                 new Waiting(ticker, Pause.real()),
                 () -> inputs.accept(new Input.Received(Input.DECIDER_CHANNEL, new ToAgent.RequestReport())));
     }
@@ -323,7 +328,8 @@ final class AgentProcess {
 
     private void reportRestPort(Optional<String> why) {
         var port = config.settings().restPort();
-        sideFeatures.conditions()
+        sideFeatures
+                .conditions()
                 .set(
                         Condition.Code.REST_PORT,
                         "REST port",

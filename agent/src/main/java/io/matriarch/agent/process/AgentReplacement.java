@@ -1,16 +1,15 @@
 package io.matriarch.agent.process;
 
-
-import io.matriarch.agent.watchdog.WatchdogLink;
-import io.matriarch.agent.server.DriverWarmup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.rest.RestHandover;
+import io.matriarch.agent.server.DriverWarmup;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.agent.watchdog.WatchdogLink;
 import io.matriarch.etcd.lease.LeaderLease;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.member.AgentConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

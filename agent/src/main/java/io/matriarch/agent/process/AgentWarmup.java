@@ -1,5 +1,14 @@
 package io.matriarch.agent.process;
 
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.agent.postgres.DiscardRule;
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.WalStorage;
 import io.matriarch.agent.rules.AgentDecider;
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.rules.LogMessages;
@@ -10,40 +19,30 @@ import io.matriarch.agent.state.LeaseCall;
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-
-import com.fasterxml.jackson.databind.node.NullNode;
-import io.matriarch.agent.deadman.WatchdogDeadline;
-import io.matriarch.agent.patroni.PatroniKeys;
-import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
-import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.WalStorage;
-import io.matriarch.agent.postgres.DiscardRule;
-import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.etcd.client.EtcdReply;
+import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.client.EtcdTransaction;
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
 import io.matriarch.etcd.lease.LeaseProtocol;
-import io.matriarch.etcd.client.EtcdStep;
-import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.wal.DiscardedWal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,7 +189,8 @@ final class AgentWarmup {
                 inputs.add(new Input.WorkEnded(id, resultOf(work)));
             }
             case Action.Poll(var id) -> inputs.add(new Input.Polled(id, report()));
-            case Action.WriteHeartbeat(var id, var _) -> inputs.add(new Input.HeartbeatEnded(id, now, new Outcome.Done()));
+            case Action.WriteHeartbeat(var id, var _) ->
+                inputs.add(new Input.HeartbeatEnded(id, now, new Outcome.Done()));
             case Action.Call(var id, var call) -> {
                 var answer = answerTo(call);
                 LogMessages.of(call, answer);

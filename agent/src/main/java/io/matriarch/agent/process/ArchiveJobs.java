@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -24,8 +23,51 @@ final class CacheLinks {
 
     /** Each lambda takes memory, so work that no failover waits for is left out. */
     static final List<String> PREFIXES = Stream.concat(
-                    Stream.of("etcd/lease/", "core/failover/", "protocol/agent/", "protocol/report/", "protocol/\\w+/SharedWal", "agent/rules/", "agent/state/", "agent/process/", "agent/control/", "agent/watchdog/", "agent/callback/", "agent/decider/", "agent/patroni/", "agent/rest/Snapshot", "agent/vip/VirtualIp", "agent/\\w+/Former", "agent/\\w+/Pool", "agent/pgbouncer/Stale"),
-                    Stream.of("Configuration", "DeclaredState", "HeartbeatWriter", "History", "Installation", "LocalPostgres", "LocalWal", "ManagedServer", "Postmaster", "Processes", "Replay", "ServerLog", "ServerObserver", "ServerProcesses", "ServerStart", "Shutdown", "Sql", "StandbyPromotion", "SwitchoverDemotion", "SyncStandbyConfig", "TimelineComp", "UserSlots", "WalFiles", "WalPages", "WalRecords")
+                    Stream.of(
+                            "etcd/lease/",
+                            "core/failover/",
+                            "protocol/agent/",
+                            "protocol/report/",
+                            "protocol/\\w+/SharedWal",
+                            "agent/rules/",
+                            "agent/state/",
+                            "agent/process/",
+                            "agent/control/",
+                            "agent/watchdog/",
+                            "agent/callback/",
+                            "agent/decider/",
+                            "agent/patroni/",
+                            "agent/rest/Snapshot",
+                            "agent/vip/VirtualIp",
+                            "agent/\\w+/Former",
+                            "agent/\\w+/Pool",
+                            "agent/pgbouncer/Stale"),
+                    Stream.of(
+                                    "Configuration",
+                                    "DeclaredState",
+                                    "HeartbeatWriter",
+                                    "History",
+                                    "Installation",
+                                    "LocalPostgres",
+                                    "LocalWal",
+                                    "ManagedServer",
+                                    "Postmaster",
+                                    "Processes",
+                                    "Replay",
+                                    "ServerLog",
+                                    "ServerObserver",
+                                    "ServerProcesses",
+                                    "ServerStart",
+                                    "Shutdown",
+                                    "Sql",
+                                    "StandbyPromotion",
+                                    "SwitchoverDemotion",
+                                    "SyncStandbyConfig",
+                                    "TimelineComp",
+                                    "UserSlots",
+                                    "WalFiles",
+                                    "WalPages",
+                                    "WalRecords")
                             .map(name -> "agent/\\w+/" + name))
             .map(name -> "io/matriarch/" + name)
             .toList();

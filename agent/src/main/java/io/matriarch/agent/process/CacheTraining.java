@@ -1,27 +1,26 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.agent.config.SelfSignedCertificate;
-import io.matriarch.agent.server.DriverWarmup;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.server.DriverWarmup;
 import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.decider.DeciderWarmup;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.etcd.runtime.CarrierThreads;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.CarrierThreads;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.rules.AgentState;
-
 import io.matriarch.agent.callback.Callback;
 import io.matriarch.agent.callback.CallbackTrigger;
+import io.matriarch.agent.rules.AgentState;
+import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -28,8 +27,8 @@ final class Callbacks {
         var due = server.isDown()
                 ? trigger.stopped(isRestarting(state))
                 : role(state)
-                        .flatMap(role ->
-                                trigger.running(role, server.lastPoll().parameters().flatMap(ParameterReport::declared)));
+                        .flatMap(role -> trigger.running(
+                                role, server.lastPoll().parameters().flatMap(ParameterReport::declared)));
         due.ifPresent(callback -> runner.accept(callback, state.config().settings()));
     }
 

@@ -1,20 +1,19 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.Input;
-
 import io.matriarch.agent.decider.DeciderHost;
 import io.matriarch.agent.decider.DeciderLoop;
 import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.runtime.Failures;
+import io.matriarch.agent.state.Input;
 import io.matriarch.core.time.SteadyClock;
-import io.matriarch.etcd.decider.DeciderWarmup;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdCaller;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.etcd.decider.DeciderWarmup;
+import io.matriarch.etcd.runtime.RandomIds;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.id.IdGenerator;
-import io.matriarch.etcd.runtime.RandomIds;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.member.AgentConfig;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.HourlyCompaction;
 import io.matriarch.etcd.lease.LeaderLease;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,7 +27,8 @@ final class EtcdMaintenance implements AutoCloseable {
     private volatile Optional<ClusterSettings> leading = Optional.empty();
 
     /** @param addressCompacts is told whether the holder of the virtual IP, which writes far more, may compact */
-    EtcdMaintenance(LeaderLease etcd, Consumer<Boolean> addressCompacts, Conditions conditions, Ticker ticker, Pause pause) {
+    EtcdMaintenance(
+            LeaderLease etcd, Consumer<Boolean> addressCompacts, Conditions conditions, Ticker ticker, Pause pause) {
         this.etcd = etcd;
         this.addressCompacts = addressCompacts;
         this.conditions = conditions;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.matriarch.agent.patroni.ForeignWrites;
@@ -13,10 +12,10 @@ import io.matriarch.agent.rest.Orchestrator;
 import io.matriarch.etcd.lease.LeaderLease;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Publication;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

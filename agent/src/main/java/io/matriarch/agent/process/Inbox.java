@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.agent.state.Input;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -26,7 +25,9 @@ public final class Inbox {
 
     /** Adds a result or a status, and returns at once. */
     public void add(Input input) {
-        if (input instanceof Input.Tick || input instanceof Input.ConditionsChanged || input instanceof Input.IntegrityChanged) {
+        if (input instanceof Input.Tick
+                || input instanceof Input.ConditionsChanged
+                || input instanceof Input.IntegrityChanged) {
             queue.removeIf(input.getClass()::isInstance);
         }
         queue.add(input);

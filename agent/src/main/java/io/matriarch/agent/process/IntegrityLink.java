@@ -1,14 +1,13 @@
 package io.matriarch.agent.process;
 
+import io.matriarch.agent.postgres.IntegrityWork;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.state.Input;
-
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.IntegrityWork;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.PostgresReport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

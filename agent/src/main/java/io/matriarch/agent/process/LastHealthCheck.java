@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerState;

@@ -2,7 +2,6 @@ package io.matriarch.agent.process;
 
 import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.state.LeaseCall;
-
 import io.matriarch.etcd.lease.LeaderLease;
 import io.matriarch.protocol.etcd.LeaseTimings;
 import java.time.Duration;
@@ -48,6 +47,8 @@ public final class LeaseCaller {
     /** The usual time for one call. */
     public static Duration timeout(LeaseTimings timings) {
         var timeout = timings.renewEvery();
-        return timeout.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout;
+        return timeout.compareTo(MIN_TIMEOUT) < 0
+                ? MIN_TIMEOUT
+                : timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout;
     }
 }

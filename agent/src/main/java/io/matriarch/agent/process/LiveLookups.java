@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.agent.rest.Lookups;
 import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.etcd.lease.LeaderLease;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.rules.AgentState;
-import io.matriarch.agent.state.Input;
-
 import io.matriarch.agent.login.LoginProbe;
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.Condition;
-import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.agent.rules.AgentState;
+import io.matriarch.agent.state.Input;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.util.function.Consumer;
 
 /** Connects the {@link LoginProbe} to the agent's loop. */
@@ -19,7 +18,10 @@ final class LoginWatch implements AutoCloseable {
 
     LoginWatch(Home home, Ticker ticker, SideFeatures sideFeatures, Consumer<Input> inputs) {
         probe = new LoginProbe(
-                home, ticker, sideFeatures.sidecars().access(), sideFeatures.conditions().of(Condition.Code.LOGIN_FAILING));
+                home,
+                ticker,
+                sideFeatures.sidecars().access(),
+                sideFeatures.conditions().of(Condition.Code.LOGIN_FAILING));
         thread = Thread.ofVirtual()
                 .name("login probe")
                 .start(() -> probe.run(

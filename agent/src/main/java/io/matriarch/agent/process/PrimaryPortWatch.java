@@ -1,20 +1,19 @@
 package io.matriarch.agent.process;
 
+import io.matriarch.agent.login.LoginProbe;
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.rules.ServerViewUpdater;
-
-import io.matriarch.agent.login.LoginProbe;
 import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.report.ClosedPrimary;
-import io.matriarch.protocol.report.Condition;
 import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.etcd.runtime.TcpProbe;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.ClosedPrimary;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.HostProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.runtime.SerialWorker;
-
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
+import io.matriarch.agent.runtime.SerialWorker;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
-
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import java.util.function.Consumer;
 
 /** Turns a {@link ServerWork} into a call of the server. */

@@ -1,27 +1,26 @@
 package io.matriarch.agent.process;
 
+import io.matriarch.agent.exporter.PoolerExporter;
+import io.matriarch.agent.extension.ExtensionInstaller;
+import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.rules.Availability;
 import io.matriarch.agent.rules.SiteClients;
-import io.matriarch.agent.state.Input;
-
-import io.matriarch.agent.vip.VirtualIpFacts;
+import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.runtime.Failures;
-import io.matriarch.agent.logs.LogShipper;
-import io.matriarch.agent.extension.ExtensionInstaller;
+import io.matriarch.agent.sidecar.PrimaryChange;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.supervisor.SidecarSupervisor;
+import io.matriarch.agent.vip.HostAddress;
+import io.matriarch.agent.vip.VirtualIpFacts;
 import io.matriarch.agent.vip.VirtualIpKeeper;
 import io.matriarch.agent.vip.VirtualIpKeeper.Desired;
-import io.matriarch.agent.vip.HostAddress;
-import io.matriarch.agent.exporter.PoolerExporter;
-import io.matriarch.agent.supervisor.SidecarSupervisor;
-import io.matriarch.agent.sidecar.SidecarFacts;
-import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.agent.sidecar.PrimaryChange;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.state.SitePair;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,8 +40,7 @@ record SideFeatures(
      * From now on {@code ear} gets each change of the health conditions, and each installation of extension packages.
      */
     void begin(Consumer<Input> inputs) {
-        conditions.listen(all -> inputs.accept(
-                new Input.ConditionsChanged(all)));
+        conditions.listen(all -> inputs.accept(new Input.ConditionsChanged(all)));
         extensions.begin(() -> inputs.accept(new Input.SoftwareInstalled()));
         etcd.start();
     }
@@ -63,7 +61,11 @@ record SideFeatures(
     /** Called for each step, outside the loop. */
     void considerSidecars(AgentState state, long nowNanos) {
         var config = state.config();
-        state.server().lastPoll().supplies().space().ifPresent(disks -> sidecars.considerReadOnly(disks.refusesWrites()));
+        state.server()
+                .lastPoll()
+                .supplies()
+                .space()
+                .ifPresent(disks -> sidecars.considerReadOnly(disks.refusesWrites()));
         var clients = new SiteClients(state);
         if (sidecars.hasBegun()
                 || !(mayStillBePrimary(state) || clients.areUndecided() || sidecars.mayWait(rejoins(state)))) {
@@ -96,22 +98,28 @@ record SideFeatures(
     static Optional<PrimaryChange> succession(AgentState state) {
         var self = Optional.of(state.config().instance());
         var mayWrite = state.server().mayWrite();
-        var isStandbyCluster = state.config().settings().databaseSettings().upstream().isPresent();
-        return state.persisted().assignment().filter(_ -> state.leader().isEmpty()).flatMap(goal -> switch (goal) {
-            case Assignment.Lead lead
-            when lead.upstream().isEmpty() -> Optional.of(new PrimaryChange(lead.epoch(), self, false, mayWrite));
-            case Assignment.Follow follow
-            when !isStandbyCluster -> {
-                var succeeds = follow.succeeds().orElse(false);
-                yield Optional.of(new PrimaryChange(
-                        follow.epoch(),
-                        succeeds ? self : Optional.of(follow.leader()),
-                        succeeds || follow.handover().orElse(false),
-                        mayWrite));
-            }
-            case Assignment.Detach(var epoch) -> Optional.of(new PrimaryChange(epoch, Optional.empty(), false, mayWrite));
-            case Assignment.Lead _, Assignment.Follow _, Assignment.Rest _ -> Optional.empty();
-        });
+        var isStandbyCluster =
+                state.config().settings().databaseSettings().upstream().isPresent();
+        return state.persisted()
+                .assignment()
+                .filter(_ -> state.leader().isEmpty())
+                .flatMap(goal -> switch (goal) {
+                    case Assignment.Lead lead
+                    when lead.upstream().isEmpty() ->
+                        Optional.of(new PrimaryChange(lead.epoch(), self, false, mayWrite));
+                    case Assignment.Follow follow
+                    when !isStandbyCluster -> {
+                        var succeeds = follow.succeeds().orElse(false);
+                        yield Optional.of(new PrimaryChange(
+                                follow.epoch(),
+                                succeeds ? self : Optional.of(follow.leader()),
+                                succeeds || follow.handover().orElse(false),
+                                mayWrite));
+                    }
+                    case Assignment.Detach(var epoch) ->
+                        Optional.of(new PrimaryChange(epoch, Optional.empty(), false, mayWrite));
+                    case Assignment.Lead _, Assignment.Follow _, Assignment.Rest _ -> Optional.empty();
+                });
     }
 
     private void considerAddress(AgentState state, long nowNanos) {
@@ -140,8 +148,8 @@ record SideFeatures(
                 .deadline()
                 .primaryOf()
                 .filter(_ -> !SitePair.isIn(state.config().settings()))
-                .filter(epoch ->
-                        state.persisted().isToLead() && epoch.equals(state.persisted().accepted()));
+                .filter(epoch -> state.persisted().isToLead()
+                        && epoch.equals(state.persisted().accepted()));
     }
 
     static VirtualIpFacts addressFacts(AgentState state, long nowNanos) {

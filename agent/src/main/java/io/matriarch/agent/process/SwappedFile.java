@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.process;
 
-
-import io.matriarch.etcd.lease.StandbyKey;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.lease.StandbyKey;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,25 +1,24 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.rules.AgentDecider;
-import io.matriarch.agent.rules.StandbyLeading;
-import io.matriarch.agent.state.PersistedState;
-
 import io.matriarch.agent.deadman.WatchdogDeadline;
-import io.matriarch.agent.watchdog.WatchdogProcess;
-import io.matriarch.agent.patroni.PatroniWords;
-import io.matriarch.agent.server.AdoptedServer;
 import io.matriarch.agent.directory.DataLocation;
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.rest.RestHandover;
+import io.matriarch.agent.rules.AgentDecider;
+import io.matriarch.agent.rules.StandbyLeading;
+import io.matriarch.agent.server.AdoptedServer;
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.tls.Https;
+import io.matriarch.agent.watchdog.WatchdogProcess;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.lease.LeaderLease;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.TakeoverPlan;
+import io.matriarch.protocol.member.AgentConfig;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;

@@ -1,9 +1,8 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Progress;
-import io.matriarch.protocol.backup.RecoveryProgress;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.backup.RecoveryProgress;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,13 +1,12 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.rules.AgentState;
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UpgradeSteps;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.agent.rules.AgentState;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeMessage.Answer;

@@ -1,34 +1,33 @@
 package io.matriarch.agent.recovery;
 
 import io.matriarch.agent.backup.BackrestFiles;
-
-import io.matriarch.agent.postgres.TimelineCompatibility;
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.directory.DataLayout;
+import io.matriarch.agent.directory.DataReplacement;
+import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.directory.RestoredData;
+import io.matriarch.agent.directory.WalVolume;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.agent.directory.DataLayout;
-import io.matriarch.agent.directory.DataReplacement;
-import io.matriarch.agent.directory.RestoredData;
-import io.matriarch.agent.directory.WalVolume;
-import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.postgres.Timelines;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.wal.HistoryFiles;
-import io.matriarch.agent.postgres.Timelines;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.recovery.RestorePlan;
+import io.matriarch.core.recovery.ScratchSpace;
+import io.matriarch.core.recovery.WalPath;
+import io.matriarch.protocol.backup.RecoveryProgress;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.RecoveryProgress;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.recovery.RestorePlan;
-import io.matriarch.core.recovery.ScratchSpace;
-import io.matriarch.core.recovery.WalPath;
+import io.matriarch.protocol.report.AgentReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,7 +173,8 @@ public final class BackrestRestore {
      * Builds a replica in {@code fresh}, as pg_basebackup would: the newest backup in the timeline history of {@code
      * leader}, with the WAL that makes it consistent.
      */
-    public Outcome asReplica(InstanceId self, TimelineCompatibility.WalHistory leader, Path fresh, Consumer<Progress> progress) {
+    public Outcome asReplica(
+            InstanceId self, TimelineCompatibility.WalHistory leader, Path fresh, Consumer<Progress> progress) {
         try {
             var source = newestOnTheWay(self, leader);
             var plan = source.plan();
@@ -206,7 +206,8 @@ public final class BackrestRestore {
         }
     }
 
-    private RestoreSources.Source newestOnTheWay(InstanceId self, TimelineCompatibility.WalHistory leader) throws IOException {
+    private RestoreSources.Source newestOnTheWay(InstanceId self, TimelineCompatibility.WalHistory leader)
+            throws IOException {
         var repository = sources.repositories().declared(self.cluster()).getFirst();
         return repository.read().archives().stream()
                 .filter(archive -> archive.system().equals(leader.system()))

@@ -1,6 +1,5 @@
 package io.matriarch.agent.recovery;
 
-
 import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerFiles;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.recovery;
 
-
 import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.core.recovery.RestorePlan;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.core.recovery.RestorePlan;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;

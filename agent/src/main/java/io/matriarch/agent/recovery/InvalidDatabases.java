@@ -1,13 +1,12 @@
 package io.matriarch.agent.recovery;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.Timeline;
+import io.matriarch.core.recovery.RestorePlan;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.recovery.RestorePlan;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

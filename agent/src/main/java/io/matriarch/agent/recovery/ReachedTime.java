@@ -1,6 +1,5 @@
 package io.matriarch.agent.recovery;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.RecoveryProgress;
@@ -46,6 +45,7 @@ final class ReachedTime {
     RecoveryProgress atEnd() throws IOException {
         var time = Files.readString(file).strip();
         Files.delete(file);
-        return new RecoveryProgress(backup.label(), Optional.of(time.isEmpty() ? backup.endedAt() : Instant.parse(time)));
+        return new RecoveryProgress(
+                backup.label(), Optional.of(time.isEmpty() ? backup.endedAt() : Instant.parse(time)));
     }
 }

@@ -1,9 +1,8 @@
 package io.matriarch.agent.recovery;
 
-
 import io.matriarch.agent.directory.ControlBytes;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.core.recovery.ScratchSpace;
+import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

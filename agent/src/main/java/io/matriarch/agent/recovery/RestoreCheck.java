@@ -1,20 +1,19 @@
 package io.matriarch.agent.recovery;
 
 import io.matriarch.agent.backup.BackupManifest;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.directory.ControlBytes;
 import io.matriarch.agent.directory.DataReplacement;
 import io.matriarch.agent.directory.RestoredData;
-import io.matriarch.agent.directory.ControlBytes;
+import io.matriarch.agent.directory.Tablespaces;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.DiskSpace;
 import io.matriarch.agent.system.Inodes;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.directory.Tablespaces;
-import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.disk.DiskLimits;
-import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.core.recovery.RestorePlan;
 import io.matriarch.core.recovery.ScratchSpace;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.disk.DiskLimits;
+import io.matriarch.protocol.report.ResourceHeadroom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.recovery;
 
-
 import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ShortLines;

@@ -2,13 +2,12 @@ package io.matriarch.agent.recovery;
 
 import io.matriarch.agent.backup.BackrestFiles;
 import io.matriarch.agent.backup.BackrestRepository;
-
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.ServerProcesses;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.core.recovery.RestorePlan;
-import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

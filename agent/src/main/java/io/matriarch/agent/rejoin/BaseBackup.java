@@ -1,6 +1,5 @@
 package io.matriarch.agent.rejoin;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postmaster.Programs;

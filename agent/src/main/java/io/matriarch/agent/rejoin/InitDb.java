@@ -1,16 +1,15 @@
 package io.matriarch.agent.rejoin;
 
+import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.parameter.HostDefaults;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postmaster.Programs;
-
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.parameter.HostDefaults;
-import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.system.Durations;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.nio.file.Files;

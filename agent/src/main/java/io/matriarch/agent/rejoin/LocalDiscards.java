@@ -1,30 +1,29 @@
 package io.matriarch.agent.rejoin;
 
-import io.matriarch.agent.postgres.TimelineCompatibility;
-import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.agent.system.Waiting;
-
+import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.postgres.DiscardRule;
+import io.matriarch.agent.postgres.DiscardedWalParameter;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.TimelineCompatibility;
+import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.postgres.WalStorage;
-import io.matriarch.agent.postgres.DiscardRule;
-import io.matriarch.agent.wal.DiscardedWalFile;
-import io.matriarch.agent.postgres.DiscardedWalParameter;
-import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.agent.wal.UpstreamSession;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.agent.wal.DiscardedWalFile;
 import io.matriarch.agent.wal.LocalWal;
+import io.matriarch.agent.wal.UpstreamSession;
 import io.matriarch.agent.wal.WalCommits;
 import io.matriarch.agent.wal.WalFiles;
 import io.matriarch.agent.wal.WalPages;
 import io.matriarch.agent.wal.WalRecords;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.WalPosition;
-import io.matriarch.protocol.wal.DiscardableWal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
@@ -37,7 +36,12 @@ import org.slf4j.LoggerFactory;
  * publishes which WAL was discarded.
  */
 public record LocalDiscards(
-        Home home, LocalWal wal, TimelineComparison comparison, Rewinder rejoining, DiscardedWalFile published, Waiting waiting) {
+        Home home,
+        LocalWal wal,
+        TimelineComparison comparison,
+        Rewinder rejoining,
+        DiscardedWalFile published,
+        Waiting waiting) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDiscards.class);
     private static final Duration SCAN = Duration.ofMinutes(1);
@@ -52,11 +56,13 @@ public record LocalDiscards(
         }
     }
 
-    private WalStorage.Discard assess(UpstreamSession source, TimelineCompatibility.WalHistory theirs, DiscardRule.Grounds grounds) {
+    private WalStorage.Discard assess(
+            UpstreamSession source, TimelineCompatibility.WalHistory theirs, DiscardRule.Grounds grounds) {
         try {
             var survey = wal.survey();
             var control = survey.control();
-            var ours = new TimelineCompatibility.WalHistory(control.system(), wal.history(), survey.end(), survey.wasStandby());
+            var ours = new TimelineCompatibility.WalHistory(
+                    control.system(), wal.history(), survey.end(), survey.wasStandby());
             var fit = comparison.unlessForked(TimelineCompatibility.of(ours, theirs), ours, theirs, source);
             var facts = new WalFacts(this, source, ours, theirs, Optional.of(control));
             return withDamage(survey.damage(), new DiscardRule(ours, theirs, grounds, facts).assess(fit));
@@ -78,11 +84,15 @@ public record LocalDiscards(
      * Uses only the recorded position, and assumes that the server reached it along the upstream's timeline history.
      */
     private WalStorage.Discard discardedUpTo(
-            WalPosition end, UpstreamSession source, TimelineCompatibility.WalHistory theirs, DiscardRule.Grounds grounds) {
+            WalPosition end,
+            UpstreamSession source,
+            TimelineCompatibility.WalHistory theirs,
+            DiscardRule.Grounds grounds) {
         var earlier = theirs.history().ancestors().stream()
                 .filter(ancestor -> ancestor.timeline().compareTo(end.timeline()) < 0)
                 .toList();
-        var ours = new TimelineCompatibility.WalHistory(theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
+        var ours = new TimelineCompatibility.WalHistory(
+                theirs.system(), new TimelineHistory(earlier, end.timeline()), end.lsn(), true);
         var facts = new WalFacts(this, source, ours, theirs, Optional.empty());
         return new DiscardRule(ours, theirs, grounds, facts).assess(TimelineCompatibility.of(ours, theirs));
     }
@@ -128,7 +138,8 @@ public record LocalDiscards(
         }
     }
 
-    private static Optional<DiscardableWal> publishedBy(UpstreamSession source, TimelineCompatibility.WalHistory theirs) {
+    private static Optional<DiscardableWal> publishedBy(
+            UpstreamSession source, TimelineCompatibility.WalHistory theirs) {
         return source.setting(DiscardedWalParameter.NAME)
                 .toOptional()
                 .flatMap(value -> DiscardedWalParameter.read(value, theirs));

@@ -1,18 +1,17 @@
 package io.matriarch.agent.rejoin;
 
-import io.matriarch.agent.postgres.TimelineCompatibility;
-import io.matriarch.agent.postmaster.ServerLog;
-import io.matriarch.agent.system.Waiting;
-
+import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.postgres.DiscardRule;
+import io.matriarch.agent.postgres.DiscardedWalParameter;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.WalStorage;
-import io.matriarch.agent.postgres.DiscardRule;
-import io.matriarch.agent.postgres.DiscardedWalParameter;
-import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.agent.postmaster.RecoveryProgress;
+import io.matriarch.agent.postmaster.ServerLog;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.wal.DataInspection;
 import io.matriarch.agent.wal.LocalWal;
 import io.matriarch.agent.wal.WalFiles;
@@ -20,9 +19,9 @@ import io.matriarch.agent.wal.WalPatch;
 import io.matriarch.agent.wal.WalRecords;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.WalDamage;
-import io.matriarch.protocol.wal.DiscardableWal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,7 +136,8 @@ public record LocalWalStorage(
         return unrepaired.apply(run.end());
     }
 
-    private void copy(MemberPoll.Answer other, TimelineCompatibility.WalHistory ours, ControlFile control, Lsn from) throws IOException {
+    private void copy(MemberPoll.Answer other, TimelineCompatibility.WalHistory ours, ControlFile control, Lsn from)
+            throws IOException {
         var limit = TimelineCompatibility.commonEnd(ours, other.past());
         if (from.isAtLeast(limit)) {
             return;

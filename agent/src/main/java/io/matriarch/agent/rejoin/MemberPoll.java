@@ -1,9 +1,8 @@
 package io.matriarch.agent.rejoin;
 
-
-import io.matriarch.agent.postgres.TimelineCompatibility;
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.DiscardedWalParameter;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.etcd.runtime.Deadline;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +27,10 @@ public final class MemberPoll {
 
     /** @param maySucceed which members are also asked what they have published; that delays their answers */
     public MemberPoll(
-            List<Upstream> members, TimelineComparison comparison, Deadline deadline, Predicate<TimelineCompatibility.WalHistory> maySucceed) {
+            List<Upstream> members,
+            TimelineComparison comparison,
+            Deadline deadline,
+            Predicate<TimelineCompatibility.WalHistory> maySucceed) {
         var queue = new LinkedBlockingQueue<Optional<Answer>>();
         this.answers = queue;
         this.deadline = deadline;

@@ -1,40 +1,39 @@
 package io.matriarch.agent.rejoin;
 
+import io.matriarch.agent.backup.ArchiveGate;
+import io.matriarch.agent.backup.PageDamage;
+import io.matriarch.agent.backup.Repositories;
+import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.config.Configuration.StartAs;
+import io.matriarch.agent.directory.DataLayout;
+import io.matriarch.agent.directory.DataReplacement;
+import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.directory.RestoredData;
+import io.matriarch.agent.directory.WalVolume;
 import io.matriarch.agent.installation.Installation;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.TimelineCompatibility;
-import io.matriarch.agent.postmaster.Programs;
-import io.matriarch.agent.system.OsAccount;
-
+import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.backup.ArchiveGate;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.TimelineCompatibility;
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.recovery.BackrestRestore;
 import io.matriarch.agent.recovery.CopyIsolation;
-import io.matriarch.agent.backup.PageDamage;
-import io.matriarch.agent.backup.Repositories;
 import io.matriarch.agent.recovery.RestoreSources;
-import io.matriarch.agent.directory.DataLayout;
-import io.matriarch.agent.directory.DataReplacement;
-import io.matriarch.agent.directory.RestoredData;
-import io.matriarch.agent.directory.WalVolume;
-import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.config.Configuration.StartAs;
-import io.matriarch.agent.postgres.MemberSettings;
-import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.wal.DataInspection;
 import io.matriarch.agent.wal.Quarantine;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.backup.PitrSource;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +95,8 @@ public final class Provisioning {
         owner = new OwnerId(home, files);
     }
 
-    public Outcome initialize(ServerSettings settings, Programs programs, Consumer<Progress> progress) throws IOException {
+    public Outcome initialize(ServerSettings settings, Programs programs, Consumer<Progress> progress)
+            throws IOException {
         if (!(inspection.inspect() instanceof DataDirectory.Absent there)) {
             return new Outcome.Failed("a data directory already exists");
         }

@@ -1,11 +1,10 @@
 package io.matriarch.agent.rejoin;
 
-
 import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.wal.UpstreamSession;
 import io.matriarch.agent.wal.Quarantine;
 import io.matriarch.agent.wal.RewindFilter;
+import io.matriarch.agent.wal.UpstreamSession;
 import io.matriarch.agent.wal.WalFiles;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;

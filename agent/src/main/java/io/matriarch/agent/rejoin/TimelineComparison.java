@@ -1,33 +1,32 @@
 package io.matriarch.agent.rejoin;
 
-
-import io.matriarch.agent.postgres.TimelineCompatibility;
+import io.matriarch.agent.config.ServerTls;
+import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.agent.postgres.MemberSettings;
+import io.matriarch.agent.postgres.Timelines;
 import io.matriarch.agent.postmaster.RecoveryProgress;
 import io.matriarch.agent.sql.ReplicationLogin;
-import io.matriarch.agent.config.ServerTls;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.wal.DataInspection;
 import io.matriarch.agent.wal.HistoryFiles;
-import io.matriarch.agent.wal.UpstreamSession;
 import io.matriarch.agent.wal.LocalWal;
 import io.matriarch.agent.wal.Quarantine;
-import io.matriarch.agent.postgres.Timelines;
 import io.matriarch.agent.wal.TornRecord;
+import io.matriarch.agent.wal.UpstreamSession;
 import io.matriarch.agent.wal.WalDifference;
 import io.matriarch.agent.wal.WalFiles;
 import io.matriarch.agent.wal.WalSample;
 import io.matriarch.agent.wal.WalSurvey;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.report.PostgresReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -164,7 +163,8 @@ public final class TimelineComparison {
     }
 
     /** A standby fetches unreadable WAL again by streaming. Anything else with such WAL is cloned: pg_rewind would miss the changes in it. */
-    private Fit whenStopped(Upstream leader, TimelineCompatibility.WalHistory theirs, UpstreamSession history) throws IOException {
+    private Fit whenStopped(Upstream leader, TimelineCompatibility.WalHistory theirs, UpstreamSession history)
+            throws IOException {
         WalSurvey survey;
         TimelineCompatibility.WalHistory ours;
         try {
@@ -214,7 +214,8 @@ public final class TimelineComparison {
     private Fit whenEndIsUnknown(Upstream leader, TimelineCompatibility.WalHistory theirs, UpstreamSession history) {
         try {
             var gap = wal.gap();
-            var fits = wal.walHistoryToConsistency().filter(ours -> TimelineCompatibility.of(ours, theirs) instanceof Fit.CanStream);
+            var fits = wal.walHistoryToConsistency()
+                    .filter(ours -> TimelineCompatibility.of(ours, theirs) instanceof Fit.CanStream);
             if (gap.isPresent() && fits.isPresent()) {
                 var kept = ifWalIsKept(gap.get(), leader, theirs, history);
                 if (!(kept instanceof Fit.CanStream)) {
@@ -228,7 +229,12 @@ public final class TimelineComparison {
     }
 
     /** Compares the WAL itself, as far as both still have it. */
-    public Fit unlessForked(Fit fit, TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, UpstreamSession leader) throws IOException {
+    public Fit unlessForked(
+            Fit fit,
+            TimelineCompatibility.WalHistory ours,
+            TimelineCompatibility.WalHistory theirs,
+            UpstreamSession leader)
+            throws IOException {
         var same = TimelineCompatibility.sameUpTo(fit, ours);
         var piece = same.isEmpty()
                 ? Optional.<WalSample>empty()
@@ -263,7 +269,8 @@ public final class TimelineComparison {
      * it; an external upstream's refusal is reported. If the WAL is available and this standby's slot there is lost,
      * the slot is recreated.
      */
-    private Fit ifWalIsKept(Lsn end, Upstream leader, TimelineCompatibility.WalHistory theirs, UpstreamSession history) throws IOException {
+    private Fit ifWalIsKept(Lsn end, Upstream leader, TimelineCompatibility.WalHistory theirs, UpstreamSession history)
+            throws IOException {
         var now = settings.get();
         var slot = now.instance().slotName();
         var needed = Quarantine.segmentName(

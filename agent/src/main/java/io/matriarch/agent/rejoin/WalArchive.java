@@ -1,8 +1,7 @@
 package io.matriarch.agent.rejoin;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.backup.BackrestFiles;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
 import java.io.IOException;
@@ -21,7 +20,10 @@ public final class AgentCheck {
         var request = "GET %s HTTP/1.0\r\n\r\n".formatted(path);
         try (var socket = new Socket()) {
             socket.bind(new InetSocketAddress(own.address().value(), 0));
-            socket.connect(new InetSocketAddress(member.address().value(), own.settings().restPort()), TIMEOUT_MILLIS);
+            socket.connect(
+                    new InetSocketAddress(
+                            member.address().value(), own.settings().restPort()),
+                    TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readNBytes(ANSWER_BYTES), StandardCharsets.US_ASCII);

@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 /**
  * An HTTP response.
  *

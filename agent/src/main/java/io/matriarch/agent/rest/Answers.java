@@ -1,20 +1,19 @@
 package io.matriarch.agent.rest;
 
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.patroni.ScheduleKeys;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport.Replay;
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.core.service.ServiceMembers;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.FrozenPrimary;
+import io.matriarch.protocol.report.PostgresReport.Replay;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.service.ServiceMembers;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;
@@ -63,7 +62,8 @@ final class Answers {
             case "/readiness" -> code(leader || isReady(query, seen));
             case "/cluster" -> Answer.json(Answer.OK, ClusterAnswer.of(seen, leader || standbyLeader, lookups));
             case "/history" ->
-                Answer.json(Answer.OK, PatroniKeys.historyIn(lookups.inEtcd(List.of(PatroniKeys.HISTORY)), seen.history()));
+                Answer.json(
+                        Answer.OK, PatroniKeys.historyIn(lookups.inEtcd(List.of(PatroniKeys.HISTORY)), seen.history()));
             case "/config" -> Answer.json(Answer.OK, PatroniKeys.settings(seen.config()));
             case "/metrics" -> Answer.text(Answer.OK, Metrics.of(seen, lookups, leader, standbyLeader));
             default ->
@@ -300,7 +300,9 @@ final class Answers {
 
     private static ObjectNode link(StandbyLink link, Snapshot seen, Lookups lookups) {
         var node = JSON.objectNode();
-        node.put("usename", seen.config().settings().databaseSettings().replicationRole().value());
+        node.put(
+                "usename",
+                seen.config().settings().databaseSettings().replicationRole().value());
         node.put("application_name", link.applicationName());
         node.put("state", link.state().toLowerCase(Locale.ROOT));
         var member = seen.config().members().stream()

@@ -1,21 +1,19 @@
 package io.matriarch.agent.rest;
 
-
-import io.matriarch.agent.system.PlainJson;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.patroni.ScheduleKeys;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.agent.system.PlainJson;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.member.MemberNames;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import com.sun.net.httpserver.Headers;
 import io.matriarch.core.service.ServiceMembers;
 import java.util.List;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.rest;
 
 import io.matriarch.agent.state.MemberProbeResult;
-
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.member.Member;
+import io.matriarch.etcd.runtime.TcpProbe;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.etcd.runtime.TcpProbe;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.HostProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -38,7 +37,8 @@ public final class MemberProbe {
     static MemberProbeResult parse(String response) {
         var match = RESPONSE.matcher(response);
         return match.matches()
-                ? new MemberProbeResult.Accepted(new SystemIdentifier(match.group(1)), new Epoch(Long.parseLong(match.group(2))))
+                ? new MemberProbeResult.Accepted(
+                        new SystemIdentifier(match.group(1)), new Epoch(Long.parseLong(match.group(2))))
                 : new MemberProbeResult.Unknown();
     }
 

@@ -1,13 +1,12 @@
 package io.matriarch.agent.rest;
 
-
-import io.matriarch.agent.runtime.MetricsText;
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
+import io.matriarch.agent.runtime.MetricsText;
 import io.matriarch.agent.tls.ServedCertificate;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.PatroniTags;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.protocol.id.NodeAddress;
 import java.io.IOException;
 import java.net.InetAddress;

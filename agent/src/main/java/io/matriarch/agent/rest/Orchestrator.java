@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.Units;
 import java.util.Collections;

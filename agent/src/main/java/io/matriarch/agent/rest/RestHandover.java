@@ -1,14 +1,13 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.sidecar.ServiceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Inet6Address;

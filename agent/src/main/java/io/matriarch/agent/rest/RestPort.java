@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,17 +1,16 @@
 package io.matriarch.agent.rest;
 
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.runtime.RoutineThreads;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.agent.tls.HttpsListener;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -95,9 +94,7 @@ public final class RestServer implements AutoCloseable {
      * @throws IOException when the port cannot be bound
      */
     public static RestServer start(
-            InetSocketAddress wanted, Https tls, Supplier<Optional<Snapshot>> snapshots,
-            Lookups lookups,
-            Ticker ticker)
+            InetSocketAddress wanted, Https tls, Supplier<Optional<Snapshot>> snapshots, Lookups lookups, Ticker ticker)
             throws IOException {
         var https = Optional.of(tls).filter(Https::isServed);
         var ahead = Optional.ofNullable(BOUND_AHEAD.get()).filter(rest -> rest.requested.equals(Optional.of(wanted)));

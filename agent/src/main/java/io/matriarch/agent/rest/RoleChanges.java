@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 

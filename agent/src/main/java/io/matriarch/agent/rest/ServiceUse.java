@@ -1,8 +1,7 @@
 package io.matriarch.agent.rest;
 
-
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

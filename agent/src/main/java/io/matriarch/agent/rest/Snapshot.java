@@ -1,16 +1,15 @@
 package io.matriarch.agent.rest;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.agent.patroni.PatroniWords;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.SynchronousReads;
 import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.leadership.SynchronousReads;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +70,8 @@ public record Snapshot(
      */
     boolean poolsForLeaderAt(long now) {
         return isLeaderAt(now)
-                || lastPrimaryNanos.filter(last -> now - last < LONGEST_BETWEEN_LEADERS.toNanos())
+                || lastPrimaryNanos
+                        .filter(last -> now - last < LONGEST_BETWEEN_LEADERS.toNanos())
                         .isPresent();
     }
 

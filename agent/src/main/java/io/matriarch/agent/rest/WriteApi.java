@@ -1,17 +1,16 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.agent.patroni.PatroniKeys;
 import io.matriarch.agent.patroni.PatroniWords;
 import io.matriarch.agent.patroni.ScheduleKeys;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.protocol.agent.RestReply;
+import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.PatroniApi;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.agent.RestReply;
-import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;

@@ -1,19 +1,18 @@
 package io.matriarch.agent.rest;
 
-
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.spec.HostNames;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.MemberNames;
-import io.matriarch.protocol.state.SitePair;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.spec.HostNames;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.SitePair;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -121,7 +120,8 @@ final class WriteRequests {
     private Optional<Boolean> isPrimary(String role) {
         return switch (role) {
             case "primary", "master" -> Optional.of(true);
-            case "standby_leader" -> config.settings().databaseSettings().upstream().map(_ -> true);
+            case "standby_leader" ->
+                config.settings().databaseSettings().upstream().map(_ -> true);
             case "replica" -> Optional.of(false);
             default -> Optional.empty();
         };

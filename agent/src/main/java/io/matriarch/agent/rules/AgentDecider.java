@@ -1,12 +1,11 @@
 package io.matriarch.agent.rules;
 
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.state.Input;
 import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.host.MemberStatus;
+import io.matriarch.protocol.member.Member;
 import java.util.Optional;
 import java.util.Set;
 

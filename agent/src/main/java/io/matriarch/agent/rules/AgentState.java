@@ -1,5 +1,6 @@
 package io.matriarch.agent.rules;
 
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.state.BackupState;
 import io.matriarch.agent.state.FailsafeState;
 import io.matriarch.agent.state.HeartbeatState;
@@ -12,16 +13,12 @@ import io.matriarch.agent.state.ReportingState;
 import io.matriarch.agent.state.RequestedTask;
 import io.matriarch.agent.state.RunningWork;
 import io.matriarch.agent.state.SyncStandbyState;
-
-import io.matriarch.agent.deadman.WatchdogDeadline;
-import io.matriarch.agent.postgres.PostgresServer.Progress;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.Condition;
-import java.time.Duration;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,7 +91,8 @@ public record AgentState(
      * @param watchdogDeadline the previous agent's last order to the watchdog
      * @param seed any number that differs between agents
      */
-    public static AgentState initial(AgentConfig config, PersistedState onDisk, WatchdogDeadline watchdogDeadline, long seed, long nowNanos) {
+    public static AgentState initial(
+            AgentConfig config, PersistedState onDisk, WatchdogDeadline watchdogDeadline, long seed, long nowNanos) {
         return new AgentState(
                 config,
                 onDisk,
@@ -144,7 +142,8 @@ public record AgentState(
         return persisted.assignment().flatMap(goal -> switch (goal) {
             case Assignment.Lead lead ->
                 lastReport()
-                        .filter(report -> lead.upstream().isPresent() ? report.holdsKeyAsStandby() : report.servesWrites())
+                        .filter(report ->
+                                lead.upstream().isPresent() ? report.holdsKeyAsStandby() : report.servesWrites())
                         .map(AgentReport::instance);
             case Assignment.Follow follow ->
                 follow.leaderReady() ? Optional.of(follow.leader()) : Optional.<InstanceId>empty();
@@ -171,5 +170,4 @@ public record AgentState(
                 && !lease.isValidAt(nowNanos)
                 && writeDeadlineNanos().filter(until -> nowNanos - until < 0).isPresent();
     }
-
 }

@@ -1,9 +1,8 @@
 package io.matriarch.agent.rules;
 
 import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -25,7 +24,8 @@ public record Availability(AgentState state) {
      */
     public Optional<Long> lastPrimaryNanos(Optional<Long> before, long nowNanos) {
         if (new SiteClients(state).areAccepted(nowNanos)
-                || (holdsClients() && state.leader().equals(Optional.of(state.config().instance())))) {
+                || (holdsClients()
+                        && state.leader().equals(Optional.of(state.config().instance())))) {
             return Optional.of(nowNanos);
         }
         if (state.leader().isEmpty()) {
@@ -39,7 +39,8 @@ public record Availability(AgentState state) {
 
     /** Whether the primary has stopped or is stopping, and this agent knows of no successor that accepts writes. */
     public boolean isBetweenPrimaries() {
-        return state.persisted().assignment()
+        return state.persisted()
+                .assignment()
                 .filter(goal -> switch (goal) {
                     case Assignment.Lead lead ->
                         lead.upstream().isEmpty()
@@ -74,7 +75,10 @@ public record Availability(AgentState state) {
 
     /** Whether the instance is assigned to stay stopped, other than for a major upgrade. */
     public boolean isToStayStopped() {
-        return state.persisted().assignment().filter(Assignment.Rest.class::isInstance).isPresent()
+        return state.persisted()
+                        .assignment()
+                        .filter(Assignment.Rest.class::isInstance)
+                        .isPresent()
                 && state.persisted().hold().isEmpty();
     }
 

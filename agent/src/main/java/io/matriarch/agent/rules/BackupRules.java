@@ -1,19 +1,18 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.BackupState;
-import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.agent.state.BackupState.Job;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.BackupState;
+import io.matriarch.agent.state.BackupState.Job;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.IntegrityReport;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -61,7 +60,8 @@ final class BackupRules {
             step.archive = step.archive.jobEnded();
             end(step, operation, Optional.of("cancelled"));
         } else if (!isInUse
-                && (job.isPresent() || step.config.settings().sidecars().backups().isPresent())) {
+                && (job.isPresent()
+                        || step.config.settings().sidecars().backups().isPresent())) {
             step.act(new Action.CancelJob(operation, job.flatMap(BackupState.Ordered::id)));
         }
     }
@@ -85,9 +85,11 @@ final class BackupRules {
         }
         var leads = step.server.isUp() && step.server.lastPoll().isWritable();
         step.archive.job().filter(job -> job.id().isEmpty()).ifPresent(job -> begin(step, job, leads));
-        var stuck = step.archive.checking().isPresent() && step.isDue(step.archive.checkedNanos() + CHECK_TIMEOUT.toNanos());
+        var stuck = step.archive.checking().isPresent()
+                && step.isDue(step.archive.checkedNanos() + CHECK_TIMEOUT.toNanos());
         var due = step.archive.checking().isEmpty()
-                && (leads != step.archive.wasPrimary() || step.isDue(step.archive.checkedNanos() + CHECK_INTERVAL.toNanos()));
+                && (leads != step.archive.wasPrimary()
+                        || step.isDue(step.archive.checkedNanos() + CHECK_INTERVAL.toNanos()));
         if (step.server.data().isPresent() && (stuck || due)) {
             var id = step.nextId();
             step.archive = step.archive.checking(id, leads, step.now);

@@ -1,10 +1,9 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.ServerWork;
-
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.state.ServerWork;
 import java.time.Duration;
 
 /**
@@ -32,7 +31,10 @@ final class BlockedReplay {
                 || !step.isDue(step.server.appliedNanos() + GRACE.toNanos())) {
             return false;
         }
-        if (step.rejoin.compatibility().filter(Fit.BlocksCommits.class::isInstance).isPresent()) {
+        if (step.rejoin
+                .compatibility()
+                .filter(Fit.BlocksCommits.class::isInstance)
+                .isPresent()) {
             RejoinProgress.forgetComparison(step);
             step.begin(new ServerWork.Follow(leader.after(CatchUp.UNBLOCK_REPLAY)));
             return true;

@@ -1,7 +1,6 @@
 package io.matriarch.agent.rules;
 
 import io.matriarch.agent.state.ServerWork;
-
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.wal.RecordedHistory;
 import java.time.Duration;

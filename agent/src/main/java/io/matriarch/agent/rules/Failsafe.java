@@ -2,11 +2,10 @@ package io.matriarch.agent.rules;
 
 import io.matriarch.agent.state.FailsafeState;
 import io.matriarch.agent.state.LeaseCall;
-
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.Assignment.Lead;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.FailsafeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +112,9 @@ final class Failsafe {
                 .isPresent();
         if (valid && request.epoch().equals(step.persisted.accepted()) && includesAllMembers(step, by)) {
             Heartbeat.failsafeConfirmed(
-                    step, request.epoch(), request.askedNanos() + request.gives().toNanos());
+                    step,
+                    request.epoch(),
+                    request.askedNanos() + request.gives().toNanos());
         }
     }
 
@@ -177,7 +178,8 @@ final class Failsafe {
      */
     static Optional<FailsafeRequest> reported(StepContext step) {
         var requested = step.failsafe.request();
-        return requested.filter(request -> !request.withdrawn())
+        return requested
+                .filter(request -> !request.withdrawn())
                 .or(() -> step.failsafe
                         .acknowledgement()
                         .flatMap(FailsafeState.Acknowledgement::to)

@@ -1,24 +1,23 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ReceiverGate;
+import io.matriarch.agent.postgres.ServerErrors;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment.Follow;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.SharedWal;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.RecordedHistory;
-import io.matriarch.protocol.wal.LastLeader;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.wal.LastLeader;
+import io.matriarch.protocol.wal.RecordedHistory;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -48,7 +47,8 @@ final class Following {
     /** A standby that could stream, but neither streams nor replays WAL for so long, is restarted. */
     private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final String POSITION_UNKNOWN = "PostgreSQL is in recovery and has not reported its WAL position yet";
+    private static final String POSITION_UNKNOWN =
+            "PostgreSQL is in recovery and has not reported its WAL position yet";
 
     private Following() {}
 

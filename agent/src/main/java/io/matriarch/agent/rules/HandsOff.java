@@ -1,10 +1,9 @@
 package io.matriarch.agent.rules;
 
-
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,19 +1,18 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.HeartbeatState;
-import io.matriarch.agent.state.Input;
-
-import io.matriarch.agent.state.Action.SyncStandbys;
-import io.matriarch.agent.state.HeartbeatState.Write;
-import io.matriarch.agent.state.HeartbeatState.Series;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.Action.SyncStandbys;
+import io.matriarch.agent.state.HeartbeatState;
+import io.matriarch.agent.state.HeartbeatState.Series;
+import io.matriarch.agent.state.HeartbeatState.Write;
+import io.matriarch.agent.state.Input;
 import io.matriarch.core.failover.FailoverDelay;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.Assignment.Lead;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -37,14 +36,16 @@ final class Heartbeat {
         if (lateNanos > PAUSED.toNanos()) {
             WriteDeadline.agentWoke(step);
             var heartbeat = step.heartbeat;
-            step.heartbeat = heartbeat.withLocal(heartbeat.local().shortenedBy(lateNanos))
+            step.heartbeat = heartbeat
+                    .withLocal(heartbeat.local().shortenedBy(lateNanos))
                     .withSynchronous(heartbeat.synchronous().shortenedBy(lateNanos));
         }
     }
 
     static void discardFreeze(StepContext step) {
         var heartbeat = step.heartbeat;
-        step.heartbeat = heartbeat.withLocal(heartbeat.local().silentFrom(step.now))
+        step.heartbeat = heartbeat
+                .withLocal(heartbeat.local().silentFrom(step.now))
                 .withSynchronous(heartbeat.synchronous().silentFrom(step.now));
     }
 
@@ -74,8 +75,8 @@ final class Heartbeat {
         }
         var syncStandbys = syncStandbys(step, goal.get());
         if (syncStandbys.isPresent() && isDue(step, step.heartbeat.synchronous())) {
-            step.heartbeat =
-                    step.heartbeat.withSynchronous(sent(step, step.heartbeat.synchronous(), syncStandbys, FailoverDelay.QUORUM_HEARTBEAT));
+            step.heartbeat = step.heartbeat.withSynchronous(
+                    sent(step, step.heartbeat.synchronous(), syncStandbys, FailoverDelay.QUORUM_HEARTBEAT));
         }
         var inDoubt = awaitsStandbys(step);
         if ((syncStandbys.isEmpty() || inDoubt) && isDue(step, step.heartbeat.local())) {
@@ -100,7 +101,8 @@ final class Heartbeat {
     }
 
     private static Optional<Lead> goal(StepContext step) {
-        return step.persisted.assignment().isPresent() && step.persisted.assignment().get() instanceof Lead lead
+        return step.persisted.assignment().isPresent()
+                        && step.persisted.assignment().get() instanceof Lead lead
                 ? Optional.of(lead)
                 : Optional.empty();
     }
@@ -187,8 +189,9 @@ final class Heartbeat {
         if (commitsHang(step)) {
             return Optional.of(HealthCondition.COMMITS_HANG);
         }
-        var waits = isSilentFor(step, step.heartbeat.synchronous(), step.timings().silence())
-                || SyncStandbyRules.standbysHoldCommits(step);
+        var waits =
+                isSilentFor(step, step.heartbeat.synchronous(), step.timings().silence())
+                        || SyncStandbyRules.standbysHoldCommits(step);
         return waits && !commitsAreLate(step) ? Optional.of(HealthCondition.COMMITS_WAIT) : Optional.empty();
     }
 

@@ -3,19 +3,18 @@ package io.matriarch.agent.rules;
 import io.matriarch.agent.state.Action;
 import io.matriarch.agent.state.Input;
 import io.matriarch.agent.state.LeaseAnswer;
-
 import io.matriarch.agent.state.MemberProbeResult;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.core.failover.FailoverDelay;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.host.MemberStatus;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +31,7 @@ import java.util.Optional;
  * @param outdated the last epoch of this primary in which a member has named a later one
  */
 @Withers
-public 
-record Isolation(
+public record Isolation(
         long contactNanos,
         Round round,
         Optional<Long> unansweredNanos,
@@ -209,7 +207,11 @@ record Isolation(
                 own.round.pending - 1,
                 own.round.confirms || named.equals(Optional.of(epoch)));
         var failed = round.pending == 0 && round.sentNanos - own.contactNanos > 0;
-        step.isolation = own.with().round(round).unansweredNanos(failed ? Optional.of(round.sentNanos) : own.unansweredNanos).outdated(isLater ? Optional.of(epoch) : own.outdated).build();
+        step.isolation = own.with()
+                .round(round)
+                .unansweredNanos(failed ? Optional.of(round.sentNanos) : own.unansweredNanos)
+                .outdated(isLater ? Optional.of(epoch) : own.outdated)
+                .build();
         if (!isLater && !(probed.result() instanceof MemberProbeResult.NoAnswer)) {
             // The result can come a request's timeout after the handshake.
             reachedAt(step, round.sentNanos);
@@ -256,8 +258,10 @@ record Isolation(
     private static void reachedAt(StepContext step, long nanos) {
         var own = step.isolation;
         var contact = nanos - own.contactNanos > 0 ? nanos : own.contactNanos;
-        step.isolation =
-                own.with().contactNanos(contact).unansweredNanos(Optional.empty()).build();
+        step.isolation = own.with()
+                .contactNanos(contact)
+                .unansweredNanos(Optional.empty())
+                .build();
     }
 
     /** A synchronous standby, etcd or a decider has answered, and knows of no later epoch. */
@@ -280,7 +284,8 @@ record Isolation(
         ServerViewUpdater.thawed(step);
     }
 
-    private static void orderFreeze(StepContext step, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> until) {
+    private static void orderFreeze(
+            StepContext step, @SuppressWarnings("OptionalUsedAsFieldOrParameterType") Optional<Long> until) {
         var own = step.isolation;
         var ended = until.isEmpty() ? Optional.of(step.now) : own.endedNanos;
         step.isolation = own.with().frozenUntil(until).endedNanos(ended).build();

@@ -1,16 +1,15 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.postgres.ServerErrors;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Lead;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.Optional;
 

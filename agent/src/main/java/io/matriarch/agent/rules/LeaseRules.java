@@ -5,20 +5,19 @@ import io.matriarch.agent.state.Input;
 import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.state.LeaseCall;
 import io.matriarch.agent.state.ServerWork;
-
+import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Release;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.Assignment.Quorum;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.wal.LastLeader;
 import java.time.Duration;
 import java.util.Optional;
@@ -99,7 +98,9 @@ final class LeaseRules {
      * checkpoint either.
      */
     private static boolean isSucceededWithUnsavedEpoch(StepContext step) {
-        if (step.isToLead() || step.isEpochPersisted() || !step.server.lastPoll().isWritable()) {
+        if (step.isToLead()
+                || step.isEpochPersisted()
+                || !step.server.lastPoll().isWritable()) {
             return false;
         }
         var saving = step.reporting.saving();
@@ -127,7 +128,8 @@ final class LeaseRules {
         return !leaseState.confirmed()
                 && leaseState.refusal().isPresent()
                 && !step.isToLead()
-                && leaseState.handle()
+                && leaseState
+                        .handle()
                         .filter(left -> left.epoch().isBefore(step.persisted.accepted()))
                         .isPresent();
     }

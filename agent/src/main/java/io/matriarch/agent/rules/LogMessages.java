@@ -1,18 +1,17 @@
 package io.matriarch.agent.rules;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.WalStorage;
 import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.state.LeaseCall;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.WalStorage;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Release;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.report.AgentReport;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,15 +1,14 @@
 package io.matriarch.agent.rules;
 
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.state.Action;
 import io.matriarch.agent.state.Input;
-
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.site.SiteRecord;
 import java.util.List;
 import java.util.Optional;
@@ -167,11 +166,15 @@ public final class MessageHandler {
                 && step.persisted.accepted().isBefore(follow.epoch())
                 && step.server.lastPoll().isWritable()
                 && step.lease.isValidAt(step.now)
-                && Reporting.healthCondition(step).filter(MessageHandler::blocksWrites).isEmpty();
+                && Reporting.healthCondition(step)
+                        .filter(MessageHandler::blocksWrites)
+                        .isEmpty();
     }
 
     private static boolean blocksWrites(HealthCondition ailment) {
-        return ailment == HealthCondition.COMMITS_HANG || ailment == HealthCondition.COMMITS_WAIT || ResourceChecks.stopsWrites(ailment);
+        return ailment == HealthCondition.COMMITS_HANG
+                || ailment == HealthCondition.COMMITS_WAIT
+                || ResourceChecks.stopsWrites(ailment);
     }
 
     /**

@@ -1,12 +1,11 @@
 package io.matriarch.agent.rules;
 
-
 import io.matriarch.agent.state.Waiver;
-import io.matriarch.protocol.report.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.wal.Rebuild;
+import io.matriarch.protocol.report.AgentReport.Outcome;
 import io.matriarch.protocol.wal.LastLeader;
+import io.matriarch.protocol.wal.Rebuild;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -117,14 +116,15 @@ final class PersistedStateUpdater {
         var all = Stream.concat(stored.rebuilds().stream(), Stream.of(rebuild))
                 .skip(Math.max(0, stored.rebuilds().size() + 1 - MOST_REBUILDS))
                 .toList();
-        step.persisted = step.persisted.with(rebuild.method() == Rebuild.Method.KEEP ? rebuild.wal() : stored.kept(), all);
+        step.persisted =
+                step.persisted.with(rebuild.method() == Rebuild.Method.KEEP ? rebuild.wal() : stored.kept(), all);
     }
 
     /** The WAL that it refused to discard is on the primary by now, or an operator has allowed discarding it. */
     static void clearKeptWal(StepContext step) {
         if (step.persisted.stored().kept().isPresent()) {
-            step.persisted =
-                    step.persisted.with(Optional.empty(), step.persisted.stored().rebuilds());
+            step.persisted = step.persisted.with(
+                    Optional.empty(), step.persisted.stored().rebuilds());
         }
     }
 

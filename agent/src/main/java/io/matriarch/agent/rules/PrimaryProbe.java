@@ -2,11 +2,10 @@ package io.matriarch.agent.rules;
 
 import io.matriarch.agent.state.Action;
 import io.matriarch.agent.state.Input;
-
 import io.matriarch.core.failover.FailoverDelay;
 import io.matriarch.protocol.agent.Assignment.Follow;
-import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.report.PostgresReport;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.ServerWork;
-
+import io.matriarch.agent.postgres.DiscardRule;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.WalStorage;
-import io.matriarch.agent.postgres.DiscardRule;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.Rebuild;
@@ -50,7 +49,10 @@ record Rebuilding(
         }
         // Where pg_rewind cannot help, the rewind only quarantines the WAL, and a clone follows.
         var rewinds = work instanceof ServerWork.Rewind
-                && step.rejoin.compatibility().filter(Fit.Diverged.class::isInstance).isPresent();
+                && step.rejoin
+                        .compatibility()
+                        .filter(Fit.Diverged.class::isInstance)
+                        .isPresent();
         var next = describe(
                 step,
                 rewinds ? Rebuild.Method.REWIND : Rebuild.Method.CLONE,
@@ -186,7 +188,8 @@ record Rebuilding(
             case DataDirectory.Present _
             when Following.hasReplacedSystem(step) -> "the cluster was restored to another major version";
             case DataDirectory.Present _ when discard.unreadable().isPresent() -> "its WAL is damaged";
-            case DataDirectory.Present _ when step.rejoin.compatibility().orElse(null) instanceof Fit.WalRemoved(var why) -> why;
+            case DataDirectory.Present _
+            when step.rejoin.compatibility().orElse(null) instanceof Fit.WalRemoved(var why) -> why;
             case DataDirectory.Present _ ->
                 WalIntegrity.damage(step)
                         .map(WalDamage::cause)
@@ -236,8 +239,10 @@ record Rebuilding(
         }
         var fit = step.rejoin.compatibility().orElse(null);
         // The upstream of a standby cluster may be behind for a while, or on a fork that it will leave.
-        var mayCatchUp =
-                step.persisted.history().filter(RecordedHistory::followsUpstream).isPresent();
+        var mayCatchUp = step.persisted
+                .history()
+                .filter(RecordedHistory::followsUpstream)
+                .isPresent();
         var hasCaughtUp = mayCatchUp
                 && (fit instanceof Fit.InArchive
                         || (fit instanceof Fit.Diverged(var fork, var _)

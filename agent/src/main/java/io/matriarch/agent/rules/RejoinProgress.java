@@ -1,11 +1,10 @@
 package io.matriarch.agent.rules;
 
+import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.state.RejoinState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.Stall;
-
-import io.matriarch.agent.postgres.ServerErrors;
-import io.matriarch.agent.postgres.PostgresServer.Fit;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
@@ -81,7 +80,8 @@ final class RejoinProgress {
         if (still.isEmpty()) {
             return;
         }
-        step.rejoin = step.rejoin.compared(fit).withStall(step.rejoin.stall().after(fit, step.server.lastPoll(), step.now));
+        step.rejoin =
+                step.rejoin.compared(fit).withStall(step.rejoin.stall().after(fit, step.server.lastPoll(), step.now));
         if (fit instanceof Fit.WalRemoved) {
             step.rejoin = step.rejoin.withMustClone(true);
         }

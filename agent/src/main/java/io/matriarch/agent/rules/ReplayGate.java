@@ -1,8 +1,7 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.ServerWork;
-
 import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;

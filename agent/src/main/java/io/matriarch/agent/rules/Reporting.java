@@ -1,24 +1,23 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.agent.postgres.ServerErrors;
-import io.matriarch.agent.state.RunningWork.Entry;
-import io.matriarch.agent.state.ReportingState.Wanted;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.ServerErrors;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.ReportingState.Wanted;
+import io.matriarch.agent.state.RunningWork.Entry;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.AgentReport.Activity;
 import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.report.AgentReport.Outcome;
-import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.report.Condition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -198,7 +197,8 @@ final class Reporting {
         var report = build(step);
         var told = step.reporting.lastReport();
         var changed = told.isEmpty() || !report.differsOnlyInNumbers(told.get());
-        var asked = step.reporting.wanted() != Wanted.NO && step.reporting.pollId().isEmpty();
+        var asked =
+                step.reporting.wanted() != Wanted.NO && step.reporting.pollId().isEmpty();
         var telling = changed || asked || isReportDue(step);
         if (telling) {
             step.reporting = step.reporting.reported(report, step.now);
@@ -243,8 +243,8 @@ final class Reporting {
                 .syncChange()
                 .or(step.work::main)
                 .or(step.work::background)
-                .flatMap(busy ->
-                        activity(busy, step.config.settings().databaseSettings().origin().isPresent()))
+                .flatMap(busy -> activity(
+                        busy, step.config.settings().databaseSettings().origin().isPresent()))
                 .or(() -> ofRepository(step));
         var conditions = HandsOff.reportedConditions(step, activity.isPresent());
         return new AgentReport(

@@ -1,12 +1,11 @@
 package io.matriarch.agent.rules;
 
-
+import io.matriarch.protocol.disk.DiskLimits;
+import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.report.ResourceHeadroom.Disk;
-import io.matriarch.protocol.disk.DiskLimits;
-import io.matriarch.protocol.disk.DiskReport;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;

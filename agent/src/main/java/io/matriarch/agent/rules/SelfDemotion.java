@@ -1,6 +1,5 @@
 package io.matriarch.agent.rules;
 
-
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.PostgresReport.ServerState;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.RunningWork;
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
-
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.RunningWork;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,7 +45,8 @@ final class ServerTasks {
     /** Whether {@link ServerWork.Count} may begin. A primary's commits depend on it, so there the backoff of other work does not delay it. */
     static boolean mayChangeSync(StepContext step) {
         return step.work.mayChangeSync()
-                && ((step.server.lastPoll().isWritable() && step.isDue(step.work.syncChangeNotBefore())) || step.mayTry());
+                && ((step.server.lastPoll().isWritable() && step.isDue(step.work.syncChangeNotBefore()))
+                        || step.mayTry());
     }
 
     static void requestReconfigure(StepContext step) {

@@ -1,19 +1,17 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.AssignmentAge;
-import io.matriarch.agent.state.RunningWork;
-
-import io.matriarch.protocol.report.FrozenPrimary;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.state.AssignmentAge;
+import io.matriarch.agent.state.RunningWork;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.report.FrozenPrimary;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * What is known of the server.
@@ -49,8 +47,7 @@ import java.util.function.Consumer;
  * @param deadline whether it has a write deadline, and whether that has frozen it
  */
 @Withers
-public 
-record ServerView(
+public record ServerView(
         Presence presence,
         Optional<DataDirectory> directory,
         PostgresReport lastPoll,
@@ -146,12 +143,11 @@ record ServerView(
 
     /** Processes are there from now on, or may be. */
     ServerView up(boolean writes, long now) {
-        return with()
-                .presence(Presence.UP)
+        return with().presence(Presence.UP)
                 .deadline(deadline.withoutServer())
                 .storage(storage.afterStartOrStop())
                 .lastPoll(PostgresReport.of(ServerState.UNKNOWN)
-                    .withSupplies(lastPoll.supplies().disks()))
+                        .withSupplies(lastPoll.supplies().disks()))
                 .mayWrite(writes)
                 .mustKill(false)
                 .crashed(false)
@@ -172,14 +168,13 @@ record ServerView(
 
     /** No process is left. */
     ServerView down(long now) {
-        return with()
-                .needsEndOfWal(mayWrite && presence == Presence.UP)
+        return with().needsEndOfWal(mayWrite && presence == Presence.UP)
                 .presence(Presence.DOWN)
                 .deadline(deadline.withoutServer())
                 .storage(storage.afterStartOrStop())
                 .directory(Optional.empty())
                 .lastPoll(PostgresReport.of(ServerState.STOPPED)
-                    .withSupplies(lastPoll.supplies().disks()))
+                        .withSupplies(lastPoll.supplies().disks()))
                 .mayWrite(false)
                 .mustKill(false)
                 .endOfWalSearched(false)

@@ -1,20 +1,19 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
-
-import io.matriarch.agent.rules.ServerView.Presence;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.WalRetainers;
+import io.matriarch.agent.rules.ServerView.Presence;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.report.FrozenPrimary;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.report.FrozenPrimary;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +37,8 @@ public final class ServerViewUpdater {
     /** The processes that the postmaster has left are killed without waiting for a poll. */
     static void exited(StepContext step) {
         var crashed = step.server.isUp() && !step.work.isStarting() && !step.work.isStopping();
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .exitReported(true)
                 .mustKill(step.server.mustKill() || crashed)
                 .crashed(step.server.crashed() || crashed)
@@ -50,7 +50,8 @@ public final class ServerViewUpdater {
     }
 
     static void explained(StepContext step, String cause) {
-        step.server = step.server.withCrashCause(Optional.of(step.server.crashCause().orElse(cause)));
+        step.server =
+                step.server.withCrashCause(Optional.of(step.server.crashCause().orElse(cause)));
     }
 
     /** Such a server is killed and counts as crashed; but not a primary that could be neither started again nor replaced without etcd. */
@@ -60,12 +61,13 @@ public final class ServerViewUpdater {
                 && !step.config.paused().orElse(false)
                 && !step.config.keepsHandsOff()
                 && (!step.isToLead() || LeaseRules.valid(step).isPresent())) {
-            step.server = step.server.with()
-                .mustKill(true)
-                .crashed(true)
-                .crashCause(Optional.of("its agent killed it because " + failure.cause()))
-                .lastPoll(step.server.lastPoll().failed(failure.cause()))
-                .build();
+            step.server = step.server
+                    .with()
+                    .mustKill(true)
+                    .crashed(true)
+                    .crashCause(Optional.of("its agent killed it because " + failure.cause()))
+                    .lastPoll(step.server.lastPoll().failed(failure.cause()))
+                    .build();
         }
     }
 
@@ -77,11 +79,12 @@ public final class ServerViewUpdater {
             case DOWN -> {
                 if (hasProcess(report)) {
                     // It was started by hand. It may be a primary, so A1 applies until it is known to be a standby.
-                    step.server = ServerView.unchecked(step.now).with()
-                .firstValidPoll(step.server.firstValidPoll())
-                .deadline(step.server.deadline().withoutServer())
-                .mayWrite(!HandsOff.allowsStartOf(step, report))
-                .build();
+                    step.server = ServerView.unchecked(step.now)
+                            .with()
+                            .firstValidPoll(step.server.firstValidPoll())
+                            .deadline(step.server.deadline().withoutServer())
+                            .mayWrite(!HandsOff.allowsStartOf(step, report))
+                            .build();
                 } else if (hasDataAgain(step, report)) {
                     changedOnDisk(step);
                     RejoinProgress.endBackoff(step);
@@ -108,7 +111,9 @@ public final class ServerViewUpdater {
     }
 
     private static boolean isDiskFull(StepContext step) {
-        return ResourceChecks.of(step.server.lastPoll()).filter(ResourceChecks::stopsWrites).isPresent();
+        return ResourceChecks.of(step.server.lastPoll())
+                .filter(ResourceChecks::stopsWrites)
+                .isPresent();
     }
 
     private static void observedUp(StepContext step, PostgresReport report) {
@@ -131,16 +136,20 @@ public final class ServerViewUpdater {
         var replays = replays(step.server.lastPoll(), report);
         var gathering = haveStandbysChanged(step, report);
         var inDoubt = gathering || areSlotsInDoubt(step, report);
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .standbysChangedNanos(gathering ? step.now : step.server.standbysChangedNanos())
                 .converged(step.server.converged() && !inDoubt)
                 .appliedNanos(replays ? step.now : step.server.appliedNanos())
                 .lastPoll(report)
-                .storage(step.server.storage().withWal(step.server.storage().wal().after(report)))
-                .streamedIn(step.server.following()
-                    .filter(leader -> streamsFrom(report, leader))
-                    .flatMap(Upstream::epoch)
-                    .or(() -> step.server.streamedIn()))
+                .storage(step.server
+                        .storage()
+                        .withWal(step.server.storage().wal().after(report)))
+                .streamedIn(step.server
+                        .following()
+                        .filter(leader -> streamsFrom(report, leader))
+                        .flatMap(Upstream::epoch)
+                        .or(() -> step.server.streamedIn()))
                 .mayWrite(step.server.mayWrite() || report.isWritable())
                 .mustKill(step.server.mustKill() || gone)
                 .crashed(step.server.crashed() || gone)
@@ -155,7 +164,8 @@ public final class ServerViewUpdater {
      */
     private static boolean areSlotsInDoubt(StepContext step, PostgresReport report) {
         var server = step.server;
-        var somebodyLeft = report.standbys().size() < server.lastPoll().standbys().size();
+        var somebodyLeft =
+                report.standbys().size() < server.lastPoll().standbys().size();
         if (server.mayWrite()) {
             var settled = server.standbysChangedNanos() + STANDBYS_SETTLE.toNanos();
             return (somebodyLeft && hasServedAFormerMember(step))
@@ -246,10 +256,11 @@ public final class ServerViewUpdater {
             step.server = step.server.withDetached(false);
         }
         if (!work.runsInBackground()) {
-            step.server = step.server.with()
-                .mayWrite(step.server.mayWrite() || work.enablesWrites())
-                .firstValidPoll(id)
-                .build();
+            step.server = step.server
+                    .with()
+                    .mayWrite(step.server.mayWrite() || work.enablesWrites())
+                    .firstValidPoll(id)
+                    .build();
         }
     }
 
@@ -284,7 +295,8 @@ public final class ServerViewUpdater {
 
     /** A new assignment for a stopped server is the orchestrator's decision on what follows its crash. */
     static void reassigned(StepContext step) {
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .reassigned(step.server.isDown())
                 .storage(step.server.storage().reassigned())
                 .build();
@@ -348,7 +360,8 @@ public final class ServerViewUpdater {
 
     /** An operator may have changed the data directory or the upstream. */
     static void changedByHand(StepContext step) {
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .directory(Optional.empty())
                 .endOfWalSearched(false)
                 .storage(StorageView.NONE)
@@ -358,7 +371,8 @@ public final class ServerViewUpdater {
     }
 
     static void endOfWalFound(StepContext step, WorkResult.EndOfWal found) {
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .endOfWalSearched(true)
                 .endOfWal(found.position())
                 .build();
@@ -371,7 +385,8 @@ public final class ServerViewUpdater {
             exited(step);
             return;
         }
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .presence(running ? Presence.UP : Presence.DOWN)
                 .mayWrite(running && (step.server.mayWrite() || !step.config.keepsHandsOff()))
                 .sinceNanos(step.now)
@@ -385,11 +400,15 @@ public final class ServerViewUpdater {
     static void inspected(StepContext step, DataDirectory directory) {
         var standby = directory instanceof DataDirectory.Present whole && whole.standby();
         var unclean = directory instanceof DataDirectory.Present whole && !whole.standby() && !whole.cleanlyShutDown();
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .directory(Optional.of(directory))
                 .mayWrite(step.server.mayWrite() && !standby)
                 // Only for a server that was found stopped. For any other the agent has seen how it ended.
-            .crashed(step.server.crashed() || (unclean && step.server.presence() == Presence.DOWN && step.server.lastPoll().state() == ServerState.UNKNOWN))
+                .crashed(step.server.crashed()
+                        || (unclean
+                                && step.server.presence() == Presence.DOWN
+                                && step.server.lastPoll().state() == ServerState.UNKNOWN))
                 .build();
     }
 
@@ -403,11 +422,12 @@ public final class ServerViewUpdater {
             }
             case ServerWork.Promote _ -> {
                 if (step.server.isUp() && !step.server.mustKill()) {
-                    step.server = step.server.with()
-                .lastPoll(promoted(step.server.lastPoll()))
-                .standbysChangedNanos(step.now)
-                .converged(false)
-                .build();
+                    step.server = step.server
+                            .with()
+                            .lastPoll(promoted(step.server.lastPoll()))
+                            .standbysChangedNanos(step.now)
+                            .converged(false)
+                            .build();
                 }
             }
             case ServerWork.Follow(var leader) -> {
@@ -416,12 +436,13 @@ public final class ServerViewUpdater {
                 step.server = step.server.withConverged(false);
             }
             case ServerWork.Detach _ ->
-                step.server = step.server.with()
-                .following(Optional.empty())
-                .detached(true)
-                // The end of its WAL has to come from a later poll.
-                    .lastPoll(step.server.lastPoll().withoutPosition())
-                .build();
+                step.server = step.server
+                        .with()
+                        .following(Optional.empty())
+                        .detached(true)
+                        // The end of its WAL has to come from a later poll.
+                        .lastPoll(step.server.lastPoll().withoutPosition())
+                        .build();
             case ServerWork.Initialize _, ServerWork.TakeRestored _, ServerWork.Rewind _, ServerWork.DeleteData _ ->
                 changedOnDisk(step);
             case ServerWork.Clone _ -> {
@@ -431,10 +452,8 @@ public final class ServerViewUpdater {
             case ServerWork.Converge _ -> converged(step);
             case ServerWork.DiscardReplaced _ -> step.server = step.server.withHasReplacedData(false);
             case ServerWork.Reconfigure _ ->
-                step.server = step.server.with()
-                .converged(false)
-                .restoring(false)
-                .build();
+                step.server =
+                        step.server.with().converged(false).restoring(false).build();
             // What pg_control says has changed.
             case ServerWork.Checkpoint _ -> step.server = step.server.withDirectory(Optional.empty());
             case ServerWork.Count _,
@@ -447,7 +466,8 @@ public final class ServerViewUpdater {
     }
 
     private static void converged(StepContext step) {
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .converged(true)
                 .restoring(false)
                 .convergedNanos(step.now)
@@ -455,16 +475,20 @@ public final class ServerViewUpdater {
     }
 
     private static void follows(StepContext step, Upstream leader) {
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .following(Optional.of(leader.after(CatchUp.NONE)))
-                .storage(step.server.storage().withWal(step.server.storage().wal().recheck()))
+                .storage(step.server
+                        .storage()
+                        .withWal(step.server.storage().wal().recheck()))
                 .restoring(leader.catchUp() == CatchUp.RESTORE_FROM_ARCHIVE)
                 .build();
     }
 
     /** The data directory has changed, so what was known of it is outdated. */
     private static void changedOnDisk(StepContext step) {
-        step.server = step.server.with()
+        step.server = step.server
+                .with()
                 .directory(Optional.empty())
                 .crashed(false)
                 .storage(step.server.storage().withWal(WalIntegrity.UNCHECKED))
@@ -510,8 +534,7 @@ public final class ServerViewUpdater {
                 }
             }
             // The change may still take effect, so the upstream is unknown.
-            case ServerWork.Follow _, ServerWork.Detach _ ->
-                step.server = step.server.withFollowing(Optional.empty());
+            case ServerWork.Follow _, ServerWork.Detach _ -> step.server = step.server.withFollowing(Optional.empty());
             // It may take effect yet.
             case ServerWork.Promote _ -> step.server = step.server.withConverged(false);
             // After these failures the agent assumes the worst, until the next poll.

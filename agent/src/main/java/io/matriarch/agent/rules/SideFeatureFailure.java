@@ -1,6 +1,5 @@
 package io.matriarch.agent.rules;
 
-
 /** An exception from a part of the agent's step that the step can do without. */
 public final class SideFeatureFailure extends RuntimeException {
 

@@ -1,13 +1,12 @@
 package io.matriarch.agent.rules;
 
-
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.site.PeerServer;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.SitePair;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;

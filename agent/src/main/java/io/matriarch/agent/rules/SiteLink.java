@@ -1,22 +1,21 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.PersistedState;
-
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.PersistedState;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.PeerServer;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.SitePair;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -197,7 +196,8 @@ record SiteLink(
      */
     static SiteRecord record(PersistedState persisted, AgentConfig config) {
         var configured = SiteRecord.of(config.settings());
-        return persisted.assignment()
+        return persisted
+                .assignment()
                 .flatMap(goal -> goal instanceof Assignment.Lead lead ? lead.site() : Optional.empty())
                 .filter(assigned -> !(assigned.role() == SiteRole.DEMOTED
                         && configured.role() == SiteRole.STANDBY

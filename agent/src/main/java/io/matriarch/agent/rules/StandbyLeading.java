@@ -1,17 +1,16 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerErrors;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment.Lead;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.time.Duration;
 import java.util.Optional;
 

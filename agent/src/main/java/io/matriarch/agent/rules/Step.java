@@ -1,7 +1,6 @@
 package io.matriarch.agent.rules;
 
 import io.matriarch.agent.state.Action;
-
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.matriarch.agent.rules;
 
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.state.Action;
 import io.matriarch.agent.state.BackupState;
 import io.matriarch.agent.state.FailsafeState;
@@ -14,16 +15,14 @@ import io.matriarch.agent.state.RequestedTask;
 import io.matriarch.agent.state.RunningWork;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.SyncStandbyState;
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,7 +270,8 @@ final class StepContext {
     /** Whether the lease lasts at least as long as the extension. */
     boolean isLeasedForAsLong() {
         return lease.isValidAt(now)
-                && heartbeat.extendedUntil(persisted.accepted())
+                && heartbeat
+                        .extendedUntil(persisted.accepted())
                         .filter(until -> until - lease.untilNanos() > 0)
                         .isEmpty();
     }
@@ -442,7 +442,8 @@ final class StepContext {
             throw new IllegalStateException(next + " without a valid lease for epoch " + persisted.accepted());
         }
         if (next.enablesWrites() && isQuorumPrimary() && !appliesRecordedSet()) {
-            throw new IllegalStateException(next + " without the synchronous standbys of epoch " + persisted.accepted());
+            throw new IllegalStateException(
+                    next + " without the synchronous standbys of epoch " + persisted.accepted());
         }
         if (next.enablesWrites() && guarded.isEmpty()) {
             throw new IllegalStateException(next + " without a watchdog process");
@@ -455,15 +456,15 @@ final class StepContext {
     }
 
     private boolean isQuorumPrimary() {
-        return persisted.assignment()
+        return persisted
+                .assignment()
                 .filter(goal ->
                         goal instanceof Assignment.Lead lead && lead.quorum().isPresent())
                 .isPresent();
     }
 
     private boolean appliesRecordedSet() {
-        return sync
-                .recordedFor(persisted.accepted())
+        return sync.recordedFor(persisted.accepted())
                 .filter(stored ->
                         sync.isApplied(persisted.accepted(), stored.record().current()))
                 .isPresent();
@@ -492,7 +493,8 @@ final class StepContext {
      * for it.
      */
     ServerWork demote() {
-        var successor = persisted.assignment()
+        var successor = persisted
+                .assignment()
                 .filter(Assignment.Follow.class::isInstance)
                 .map(Assignment.Follow.class::cast)
                 .filter(goal -> goal.handover().orElse(false))

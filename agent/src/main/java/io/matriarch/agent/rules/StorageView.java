@@ -1,6 +1,5 @@
 package io.matriarch.agent.rules;
 
-
 import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 

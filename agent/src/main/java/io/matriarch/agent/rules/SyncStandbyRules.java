@@ -1,26 +1,25 @@
 package io.matriarch.agent.rules;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.StandbyLag;
 import io.matriarch.agent.state.SyncStandbyState;
 import io.matriarch.agent.state.WorkResult;
-
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.state.StandbyLag;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.agent.Assignment.Lead;
 import io.matriarch.protocol.agent.Assignment.Quorum;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.leadership.SynchronousReads;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.state.SitePair;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -76,8 +75,7 @@ final class SyncStandbyRules {
     static boolean standbysHoldCommits(StepContext step) {
         return step.sync
                 .recordedFor(step.sync.lag().epoch())
-                .filter(stored ->
-                        step.sync.lag().holdsCommits(stored.record().current()))
+                .filter(stored -> step.sync.lag().holdsCommits(stored.record().current()))
                 .isPresent();
     }
 
@@ -155,7 +153,8 @@ final class SyncStandbyRules {
         if (stored.isEmpty()) {
             goal.quorum()
                     .ifPresentOrElse(
-                            quorum -> recordFirstSet(step, goal, quorum.standbys()), () -> clearSyncStandbys(step, goal.epoch()));
+                            quorum -> recordFirstSet(step, goal, quorum.standbys()),
+                            () -> clearSyncStandbys(step, goal.epoch()));
             return;
         }
         var record = stored.get().record();
@@ -178,7 +177,9 @@ final class SyncStandbyRules {
 
     /** The empty set can come from a decider whose state is outdated, so the primary follows it only if it sees the reason itself. */
     private static StandbySet wanted(StepContext step, Quorum quorum, StandbyRecord record) {
-        return quorum.standbys().isEmpty() && !mayRunWithoutStandbys(step, record) ? record.current() : quorum.standbys();
+        return quorum.standbys().isEmpty() && !mayRunWithoutStandbys(step, record)
+                ? record.current()
+                : quorum.standbys();
     }
 
     /** While the empty set is still in force, no heartbeat write shows whether commits wait, and no guarantee is given up. */
@@ -221,9 +222,7 @@ final class SyncStandbyRules {
         if (applied.flatMap(SyncStandbyState.Applied::end).isEmpty() && haveAllReloaded(step, record, barrier.get())) {
             step.sync = step.sync.reloaded(step.server.lastPoll().position());
         }
-        var end = needsMoreThanBefore(record)
-                ? step.sync.applied().flatMap(SyncStandbyState.Applied::end)
-                : barrier;
+        var end = needsMoreThanBefore(record) ? step.sync.applied().flatMap(SyncStandbyState.Applied::end) : barrier;
         if (end.isPresent() && isFlushedByQuorum(step, record, end.get())) {
             LeaseRules.record(step, record.completed(), revision);
         }
@@ -238,8 +237,7 @@ final class SyncStandbyRules {
             LeaseRules.acquire(step, goal);
             return;
         }
-        var revision =
-                step.sync.recorded().map(StoredStandbys::revision).orElse(0L);
+        var revision = step.sync.recorded().map(StoredStandbys::revision).orElse(0L);
         LeaseRules.record(step, StandbyRecord.succeeding(Optional.empty(), goal.epoch(), wanted), revision);
     }
 

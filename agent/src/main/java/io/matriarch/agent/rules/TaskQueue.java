@@ -2,12 +2,11 @@ package io.matriarch.agent.rules;
 
 import io.matriarch.agent.state.RequestedTask;
 import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.protocol.report.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport.Outcome;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,9 +53,7 @@ final class TaskQueue {
 
     /** Whether an operator has asked for a clone, which may discard anything. */
     static boolean isReinitializing(StepContext step) {
-        return first(step)
-                .filter(task -> task.work() == ToAgent.Work.REINIT)
-                .isPresent();
+        return first(step).filter(task -> task.work() == ToAgent.Work.REINIT).isPresent();
     }
 
     private static Optional<RequestedTask> first(StepContext step) {

@@ -1,19 +1,18 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.PersistedState;
-import io.matriarch.agent.state.ServerWork;
-
-import io.matriarch.agent.postgres.ServerErrors;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.backup.TestedVersions;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.TestedVersions;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.wal.WalDamage;
 import java.time.Duration;
 import java.util.List;
@@ -234,8 +233,8 @@ record WalIntegrity(
         }
         return server.lastPoll()
                 .failure()
-                .filter(error ->
-                        ServerErrors.isQuoted(error) && server.data().orElseThrow().standby())
+                .filter(error -> ServerErrors.isQuoted(error)
+                        && server.data().orElseThrow().standby())
                 .filter(_ -> server.crashed()
                         && step.rejoin.failures() >= CRASHES
                         && ResourceChecks.of(server.lastPoll()).isEmpty())

@@ -1,18 +1,17 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.PersistedState;
-
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.Waiver;
+import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment.Lead;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -28,8 +27,7 @@ import java.util.Optional;
  * @param freezeNanos how long the watchdog keeps the server frozen before it kills it
  */
 @Withers
-public 
-record WriteDeadline(
+public record WriteDeadline(
         Optional<Epoch> primaryOf,
         Optional<Long> frozenSince,
         boolean armed,
@@ -49,7 +47,8 @@ record WriteDeadline(
     static WriteDeadline atStart(PersistedState persisted, WatchdogDeadline watchdogDeadline, long now) {
         var freezes = watchdogDeadline instanceof WatchdogDeadline.Armed guard && guard.freezeNanos() > 0;
         var primaryOf = goal(persisted)
-                .flatMap(goal -> persisted.lease()
+                .flatMap(goal -> persisted
+                        .lease()
                         .map(LeaseHandle::epoch)
                         .or(() -> persisted.waiver().map(Waiver::epoch))
                         .or(() -> Optional.of(goal.epoch()).filter(_ -> freezes)));
@@ -62,7 +61,8 @@ record WriteDeadline(
                                 && persisted.waiver().isEmpty());
         };
         // The previous agent may have died between removing its waiver and arming the watchdog.
-        var lastWaiver = persisted.waiver()
+        var lastWaiver = persisted
+                .waiver()
                 .or(() -> primaryOf
                         .filter(_ -> watchdogDeadline instanceof WatchdogDeadline.Disarmed)
                         .map(epoch -> new Waiver(epoch, StandbySet.NONE)));
@@ -85,9 +85,7 @@ record WriteDeadline(
 
     static void agentWoke(StepContext step) {
         var own = step.server.deadline();
-        ServerViewUpdater.deadlineChanged(
-                step,
-                own.withAwakeSince(step.now));
+        ServerViewUpdater.deadlineChanged(step, own.withAwakeSince(step.now));
         if (own.isFrozen()) {
             SiteLink.askAgain(step);
         }
@@ -123,9 +121,7 @@ record WriteDeadline(
         }
         var own = step.server.deadline();
         var freezeNanos = mayFreeze(step) ? longestFreeze(step.config).toNanos() : 0;
-        ServerViewUpdater.deadlineChanged(
-                step,
-                own.withFreezeNanos(freezeNanos));
+        ServerViewUpdater.deadlineChanged(step, own.withFreezeNanos(freezeNanos));
     }
 
     // Freezing
@@ -179,8 +175,7 @@ record WriteDeadline(
         var own = step.server.deadline();
         var since = step.deadlinePassed();
         ServerViewUpdater.deadlineChanged(
-                step,
-                own.with().frozenSince(Optional.of(since)).armed(false).build());
+                step, own.with().frozenSince(Optional.of(since)).armed(false).build());
         updateWaiver(step);
         if (mayFreeze(step)) {
             ServerViewUpdater.frozen(step);
@@ -200,7 +195,11 @@ record WriteDeadline(
         var own = step.server.deadline();
         ServerViewUpdater.deadlineChanged(
                 step,
-                own.with().frozenSince(Optional.empty()).armed(false).awakeSince(step.now).build());
+                own.with()
+                        .frozenSince(Optional.empty())
+                        .armed(false)
+                        .awakeSince(step.now)
+                        .build());
         step.restartDeadline();
         ServerViewUpdater.thawed(step);
         Heartbeat.discardFreeze(step);
@@ -271,7 +270,8 @@ record WriteDeadline(
 
     /** W1. A waiver begins under the leader key, and does not turn from one kind into the other. */
     private static Optional<Waiver> waiver(StepContext step) {
-        var goal = goal(step.persisted).filter(lead -> lead.waiver().isPresent()).orElse(null);
+        var goal =
+                goal(step.persisted).filter(lead -> lead.waiver().isPresent()).orElse(null);
         if (goal == null
                 || !mayFreeze(step)
                 || step.server.deadline().isFrozen()
@@ -319,15 +319,12 @@ record WriteDeadline(
 
     private static void setPrimaryOf(StepContext step, Optional<Epoch> epoch) {
         var own = step.server.deadline();
-        ServerViewUpdater.deadlineChanged(
-                step,
-                own.withPrimaryOf(epoch));
+        ServerViewUpdater.deadlineChanged(step, own.withPrimaryOf(epoch));
     }
 
     private static void setArmed(StepContext step, boolean armed, Optional<Waiver> lastWaiver) {
         var own = step.server.deadline();
         ServerViewUpdater.deadlineChanged(
-                step,
-                own.with().armed(armed).lastWaiver(lastWaiver).build());
+                step, own.with().armed(armed).lastWaiver(lastWaiver).build());
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.runtime;
 
-
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.runtime;
 
-
 import java.util.Collections;
 import java.util.Map;
 import java.util.StringJoiner;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.runtime;
 
-
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.runtime;
 
-
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;

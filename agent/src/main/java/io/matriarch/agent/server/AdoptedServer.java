@@ -1,19 +1,18 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.catalog.CatalogSync;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,44 +1,43 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postgres.Backups;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.postgres.PostgresServer.Progress;
-import io.matriarch.agent.postgres.IntegrityWork;
 import io.matriarch.agent.backup.ArchiveQueue;
 import io.matriarch.agent.backup.ArchiveWatch;
 import io.matriarch.agent.backup.BackrestBackup;
 import io.matriarch.agent.backup.BackrestFiles;
 import io.matriarch.agent.backup.BackrestRepository;
-import io.matriarch.agent.recovery.BackrestRestore;
 import io.matriarch.agent.backup.BackupExpiry;
 import io.matriarch.agent.backup.BackupRetries;
 import io.matriarch.agent.backup.Repositories;
 import io.matriarch.agent.backup.RepositorySpace;
-import io.matriarch.agent.recovery.RestoreSources;
 import io.matriarch.agent.backup.Stanza;
 import io.matriarch.agent.backup.StanzaOwnership;
 import io.matriarch.agent.job.JobHost;
 import io.matriarch.agent.job.LocalIntegrity;
 import io.matriarch.agent.mirror.Mirror;
 import io.matriarch.agent.mirror.MirrorHost;
+import io.matriarch.agent.postgres.Backups;
+import io.matriarch.agent.postgres.IntegrityWork;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.recovery.BackrestRestore;
+import io.matriarch.agent.recovery.RestoreSources;
 import io.matriarch.agent.system.DiskSpace;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.wal.DataInspection;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.ResourceHeadroom.Disk;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.backup.S3Spec;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.backup.SystemArchive;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.ResourceHeadroom.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -151,7 +150,8 @@ public final class Backrest implements Backups {
             return new ArchiveReport(
                     found.backups(),
                     found.archivedUpTo(),
-                    spaceShortage.filter(_ -> leads)
+                    spaceShortage
+                            .filter(_ -> leads)
                             .or(found::trouble)
                             .map(said -> missingCaFile(settings).orElse(said))
                             .or(() -> expiry.failure().filter(_ -> leads)),

@@ -1,9 +1,8 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.host.FormerUnit;
-
 import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.directory.WalVolume;
+import io.matriarch.agent.host.FormerUnit;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.ServerProcesses;
 import java.io.IOException;

@@ -1,9 +1,8 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postgres.ServerSettings;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.parameter.PendingParameters;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.core.time.Ticker;
 import java.time.Duration;

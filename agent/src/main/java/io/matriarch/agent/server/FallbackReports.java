@@ -1,17 +1,16 @@
 package io.matriarch.agent.server;
 
 import io.matriarch.agent.installation.Installation;
-import io.matriarch.agent.system.Processes;
-
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Processes;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,14 +1,12 @@
 package io.matriarch.agent.server;
 
 import io.matriarch.agent.installation.SyncStandbyConfig;
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.core.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

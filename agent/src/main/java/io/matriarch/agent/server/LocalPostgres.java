@@ -1,60 +1,59 @@
 package io.matriarch.agent.server;
 
+import io.matriarch.agent.backup.BackrestFiles;
+import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.config.Configuration.StartAs;
+import io.matriarch.agent.disk.DiskGuard;
+import io.matriarch.agent.disk.LogCollector;
 import io.matriarch.agent.extension.ExtensionSupply;
 import io.matriarch.agent.installation.Installation;
 import io.matriarch.agent.installation.SyncStandbyConfig;
+import io.matriarch.agent.parameter.PendingParameters;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.ReceiverGate;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UpgradeSteps;
+import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.postmaster.Postmaster;
+import io.matriarch.agent.postmaster.RecoveryProgress;
+import io.matriarch.agent.postmaster.Shutdown;
 import io.matriarch.agent.rejoin.LocalDiscards;
 import io.matriarch.agent.rejoin.LocalWalStorage;
 import io.matriarch.agent.rejoin.Provisioning;
 import io.matriarch.agent.rejoin.Rewinder;
-import io.matriarch.agent.slot.UserSlots;
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
-
-import io.matriarch.agent.system.StoppedProcesses;
-import io.matriarch.agent.postgres.WalStorage;
-import io.matriarch.agent.backup.BackrestFiles;
-import io.matriarch.agent.wal.DiscardedWalFile;
-import io.matriarch.agent.disk.DiskGuard;
-import io.matriarch.agent.disk.LogCollector;
-import io.matriarch.agent.parameter.PendingParameters;
 import io.matriarch.agent.rejoin.TimelineComparison;
 import io.matriarch.agent.rejoin.WalArchive;
-import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.config.Configuration.StartAs;
-import io.matriarch.agent.system.Durations;
-import io.matriarch.agent.postmaster.Postmaster;
-import io.matriarch.agent.postmaster.RecoveryProgress;
-import io.matriarch.agent.sql.ReplayBlockers;
-import io.matriarch.agent.system.ServerProcesses;
-import io.matriarch.agent.postmaster.Shutdown;
-import io.matriarch.agent.system.Signal;
-import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.slot.SlotWatch;
+import io.matriarch.agent.slot.UserSlots;
+import io.matriarch.agent.sql.ReplayBlockers;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Durations;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ServerProcesses;
+import io.matriarch.agent.system.Signal;
+import io.matriarch.agent.system.StoppedProcesses;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.upgrade.LocalUpgrade;
 import io.matriarch.agent.upgrade.UpgradeDirectories;
+import io.matriarch.agent.wal.DiscardedWalFile;
 import io.matriarch.agent.wal.HistoryFiles;
 import io.matriarch.agent.wal.LocalWal;
 import io.matriarch.agent.wal.WalMark;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -147,8 +146,7 @@ public final class LocalPostgres implements PostgresServer {
                 histories,
                 ticker);
         provisioning = new Provisioning(home, account, installation, inspection, comparison, clock);
-        rewinder =
-                new Rewinder(home, files, installation, inspection, wal, comparison, server.rewind, waiting, clock);
+        rewinder = new Rewinder(home, files, installation, inspection, wal, comparison, server.rewind, waiting, clock);
         upgrade = new LocalUpgrade(home, account, waiting, () -> {
             server.parameters.forgetVersion();
             wasReplaced();
@@ -165,7 +163,8 @@ public final class LocalPostgres implements PostgresServer {
                 observer.log(),
                 new RecoveryProgress(postmaster, server.processes, waiting),
                 target -> replay.until(target, server.settings),
-                new LocalDiscards(home, wal, comparison, rewinder, new DiscardedWalFile(home, files, postmaster), waiting),
+                new LocalDiscards(
+                        home, wal, comparison, rewinder, new DiscardedWalFile(home, files, postmaster), waiting),
                 waiting);
         Thread.startVirtualThread(() -> {
             Signal.prepare();
@@ -284,7 +283,8 @@ public final class LocalPostgres implements PostgresServer {
     @Override
     public Outcome rewindTo(Upstream leader) {
         slots.forget();
-        return server.whileStopped(ServerState.REWINDING, programs -> rewinder.follow(leader, server.settings, programs));
+        return server.whileStopped(
+                ServerState.REWINDING, programs -> rewinder.follow(leader, server.settings, programs));
     }
 
     @Override
@@ -392,8 +392,8 @@ public final class LocalPostgres implements PostgresServer {
         server.activity = ServerState.STOPPING;
         var deadline = waiting.deadline(timeout);
         try {
-            var end = successor.flatMap(
-                    next -> new SwitchoverDemotion(postmaster, server.processes, server.session, waiting).handOverTo(next));
+            var end = successor.flatMap(next ->
+                    new SwitchoverDemotion(postmaster, server.processes, server.session, waiting).handOverTo(next));
             server.session.abortConnection();
             if (end.isPresent()) {
                 wal.observed(end.get());

@@ -2,14 +2,13 @@ package io.matriarch.agent.server;
 
 import io.matriarch.agent.installation.Installation;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-
 import io.matriarch.agent.postgres.WalStorage;
 import io.matriarch.agent.postmaster.Postmaster;
 import io.matriarch.agent.sql.ReplayBlockers;
+import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Signal;
-import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;
 import java.sql.Connection;

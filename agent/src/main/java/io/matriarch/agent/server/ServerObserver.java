@@ -1,23 +1,22 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postmaster.ServerLog;
-import io.matriarch.agent.rejoin.Rewinder;
-import io.matriarch.agent.slot.UserSlots;
-
-import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.backup.AsyncArchiver;
 import io.matriarch.agent.disk.DiskGuard;
 import io.matriarch.agent.parameter.PendingParameters;
 import io.matriarch.agent.parameter.StandbyLimits;
-import io.matriarch.agent.system.DiskSpace;
+import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postmaster.InstalledVersion;
-import io.matriarch.agent.system.Signal;
+import io.matriarch.agent.postmaster.ServerLog;
+import io.matriarch.agent.rejoin.Rewinder;
+import io.matriarch.agent.slot.UserSlots;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.DiskSpace;
+import io.matriarch.agent.system.Signal;
 import io.matriarch.agent.wal.LocalWal;
 import io.matriarch.agent.wal.Quarantine;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

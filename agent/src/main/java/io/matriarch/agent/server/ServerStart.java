@@ -1,12 +1,11 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postmaster.CrashRecovery;
-import io.matriarch.agent.slot.UserSlots;
-
+import io.matriarch.agent.config.Configuration.StartAs;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postmaster.CrashRecovery;
 import io.matriarch.agent.rejoin.TimelineComparison;
-import io.matriarch.agent.config.Configuration.StartAs;
+import io.matriarch.agent.slot.UserSlots;
 import io.matriarch.agent.wal.HistoryFiles;
 import io.matriarch.agent.wal.LocalWal;
 import io.matriarch.agent.wal.WalFiles;

@@ -1,17 +1,16 @@
 package io.matriarch.agent.server;
 
 import io.matriarch.agent.installation.Installation;
-import io.matriarch.agent.system.Waiting;
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.system.Durations;
 import io.matriarch.agent.postmaster.Postmaster;
+import io.matriarch.agent.slot.PromotionSlot;
 import io.matriarch.agent.sql.ReplayBlockers;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Durations;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Signal;
-import io.matriarch.agent.sql.Sql;
-import io.matriarch.agent.slot.PromotionSlot;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;

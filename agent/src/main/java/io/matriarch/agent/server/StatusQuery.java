@@ -1,25 +1,24 @@
 package io.matriarch.agent.server;
 
-
+import io.matriarch.agent.config.ServerTls;
 import io.matriarch.agent.drain.OpenTransaction;
 import io.matriarch.agent.parameter.PendingParameters;
-import io.matriarch.agent.config.ServerTls;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.wal.ReceiverSilence;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.Replay;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import io.matriarch.protocol.report.PostgresReport.Upstream;
-import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.report.ServerAge;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.report.SlotReport;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,15 +1,14 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.system.Processes;
-import io.matriarch.agent.system.Waiting;
-
 import io.matriarch.agent.postmaster.Postmaster;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.agent.system.Signal;
-import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.state.SitePair;
 import java.sql.Connection;
 import java.sql.ResultSet;

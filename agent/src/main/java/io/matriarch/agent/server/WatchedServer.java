@@ -1,11 +1,10 @@
 package io.matriarch.agent.server;
 
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.slot.UserSlots;
-
-import io.matriarch.agent.system.Signal;
 import io.matriarch.agent.slot.ConsumerHold;
 import io.matriarch.agent.slot.SlotWatch;
+import io.matriarch.agent.slot.UserSlots;
+import io.matriarch.agent.system.Signal;
 import java.io.IOException;
 
 /** A {@link ManagedServer} as the {@link SlotWatch} sees it. */

@@ -1,6 +1,5 @@
 package io.matriarch.agent.sidecar;
 
-
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
@@ -12,4 +11,5 @@ import java.util.Optional;
  * @param isSwitchover whether the assignment says that a healthy primary hands over
  * @param serverMayWrite whether this member's server may still accept writes
  */
-public record PrimaryChange(Epoch epoch, Optional<InstanceId> successor, boolean isSwitchover, boolean serverMayWrite) {}
+public record PrimaryChange(
+        Epoch epoch, Optional<InstanceId> successor, boolean isSwitchover, boolean serverMayWrite) {}

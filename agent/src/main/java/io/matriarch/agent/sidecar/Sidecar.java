@@ -1,21 +1,17 @@
 package io.matriarch.agent.sidecar;
 
-
 import com.google.common.hash.Hashing;
-import java.util.regex.Pattern;
 import io.matriarch.protocol.value.Withers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The desired state of a program that runs beside PostgreSQL. It works in a directory of its own, which holds its

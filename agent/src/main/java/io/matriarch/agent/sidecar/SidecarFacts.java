@@ -1,8 +1,7 @@
 package io.matriarch.agent.sidecar;
 
-
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.sidecar;
 
-
 import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,8 +17,7 @@ import java.util.Optional;
  * @param problem the message of its health condition
  */
 @Withers
-public 
-record SidecarState(
+public record SidecarState(
         Optional<Sidecar> taken,
         Optional<Sidecar> refused,
         int failures,
@@ -59,7 +57,8 @@ record SidecarState(
     }
 
     public static SidecarState begun(long nowNanos) {
-        return new SidecarState(Optional.empty(), Optional.empty(), 0, nowNanos, nowNanos, 0, nowNanos, Optional.empty());
+        return new SidecarState(
+                Optional.empty(), Optional.empty(), 0, nowNanos, nowNanos, 0, nowNanos, Optional.empty());
     }
 
     /** The next thing to do, given what is wanted and whether its process lives. */
@@ -103,7 +102,11 @@ record SidecarState(
 
     /** It runs with this configuration, after a start or an adoption. */
     public SidecarState running(Sidecar sidecar, long nowNanos) {
-        return with().taken(Optional.of(sidecar)).refused(Optional.empty()).sinceNanos(nowNanos).silences(0).build();
+        return with().taken(Optional.of(sidecar))
+                .refused(Optional.empty())
+                .sinceNanos(nowNanos)
+                .silences(0)
+                .build();
     }
 
     /** It has loaded another configuration, or got other orders. */
@@ -125,7 +128,11 @@ record SidecarState(
     }
 
     private SidecarState without(Sidecar sidecar, String what, long nowNanos) {
-        return with().refused(Optional.of(sidecar)).failures(failures + 1).notBeforeNanos(nowNanos + pauseNanos()).problem(Optional.of(what)).build();
+        return with().refused(Optional.of(sidecar))
+                .failures(failures + 1)
+                .notBeforeNanos(nowNanos + pauseNanos())
+                .problem(Optional.of(what))
+                .build();
     }
 
     /** That is reported until the next process answers. */
@@ -158,7 +165,11 @@ record SidecarState(
         var refusal =
                 refused.filter(sidecar -> wanted.filter(sidecar::isConfiguredAs).isPresent());
         var forgiven = refusal.isEmpty() && nowNanos - sinceNanos > STABLE_AFTER.toNanos();
-        return with().refused(refusal).failures(forgiven ? 0 : failures).silences(0).problem(refusal.isPresent() ? problem : Optional.empty()).build();
+        return with().refused(refusal)
+                .failures(forgiven ? 0 : failures)
+                .silences(0)
+                .problem(refusal.isPresent() ? problem : Optional.empty())
+                .build();
     }
 
     /** It has not answered. The first time is not reported, because a new process may not listen yet. */

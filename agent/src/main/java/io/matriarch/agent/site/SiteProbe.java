@@ -1,20 +1,19 @@
 package io.matriarch.agent.site;
 
-import io.matriarch.agent.postgres.ServerSettings;
-
+import io.matriarch.agent.config.SiteAdvertisement;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.config.SiteAdvertisement;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.site.PeerServer;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.state.SitePair;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

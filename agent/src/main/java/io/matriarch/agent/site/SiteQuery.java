@@ -1,8 +1,7 @@
 package io.matriarch.agent.site;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.SiteAdvertisement;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
@@ -132,7 +131,8 @@ public record SiteQuery(
                 Optional.of(List.copyOf(warnings)).filter(some -> !some.isEmpty()));
     }
 
-    static void compareTraits(SiteAdvertisement ours, SiteAdvertisement theirs, List<String> mismatches, List<String> warnings) {
+    static void compareTraits(
+            SiteAdvertisement ours, SiteAdvertisement theirs, List<String> mismatches, List<String> warnings) {
         var forwards = ours.clients().isPresent() && ours.poolerPort().isPresent();
         if (ours.traits().isEmpty() || theirs.traits().isEmpty()) {
             if (forwards) {

@@ -1,6 +1,5 @@
 package io.matriarch.agent.site;
 
-
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.state.SitePair;

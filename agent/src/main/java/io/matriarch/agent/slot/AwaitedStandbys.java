@@ -1,11 +1,10 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.member.Member;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

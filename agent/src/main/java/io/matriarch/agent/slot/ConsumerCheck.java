@@ -1,10 +1,9 @@
 package io.matriarch.agent.slot;
 
-
-import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Timeline;
@@ -128,7 +127,8 @@ final class ConsumerCheck {
         var request = watched.getOrDefault(slot.name(), FirstRequest.unwatched(slot));
         var isSafe = promotion == Promotion.LOSES_NOTHING
                 || (promotion == Promotion.KEEPS_WHAT_IS_HELD && isHeld && request.wasFlagged());
-        switch (request.after(slot, poll, history(poll.timeline().orElseThrow()), lsn -> WalPositionKind.at(lsn, sql))) {
+        switch (request.after(
+                slot, poll, history(poll.timeline().orElseThrow()), lsn -> WalPositionKind.at(lsn, sql))) {
             case FirstRequest.Verdict.Waiting(var next) -> {
                 watched.put(slot.name(), next);
                 isUrgent |= !isSafe;

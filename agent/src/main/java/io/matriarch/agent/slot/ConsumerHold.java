@@ -1,6 +1,5 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;

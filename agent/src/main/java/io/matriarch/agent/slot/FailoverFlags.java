@@ -1,13 +1,12 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.report.Condition;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.report.Condition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,18 +1,13 @@
 package io.matriarch.agent.slot;
 
-
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Watches the copies that PostgreSQL 17 and later keep of slots with the option {@code failover}. For one thread. */
 public final class FailoverSlots {

@@ -1,6 +1,5 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;

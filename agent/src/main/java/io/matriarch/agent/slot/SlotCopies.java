@@ -1,20 +1,19 @@
 package io.matriarch.agent.slot;
 
-
-import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.SlotReport;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.state.SitePair;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -57,7 +56,11 @@ public final class SlotCopies implements AutoCloseable {
 
     /** @param freeSlots how many more slots it can have */
     private record Standby(
-            SortedMap<String, ReplicationSlot> slots, Lsn replayed, Lsn oldestWal, int freeSlots, boolean syncsItself) {}
+            SortedMap<String, ReplicationSlot> slots,
+            Lsn replayed,
+            Lsn oldestWal,
+            int freeSlots,
+            boolean syncsItself) {}
 
     private final Home home;
     private final ServerSettings settings;
@@ -125,7 +128,9 @@ public final class SlotCopies implements AutoCloseable {
         // During a switch the upstream can be any member of the other site, also one that has no copies.
         if (managed
                 && (!fromOtherSite
-                        || source.ask(QUERY_TIMEOUT, Sql::acceptsWrites).toOptional().orElse(false))) {
+                        || source.ask(QUERY_TIMEOUT, Sql::acceptsWrites)
+                                .toOptional()
+                                .orElse(false))) {
             warnings.addAll(dropLeftovers(here, originals));
         }
         var feedback = holdsCatalog(all) && feedbackDue.hasPassed();
@@ -343,7 +348,10 @@ public final class SlotCopies implements AutoCloseable {
 
     private void drop(String name) {
         safeFrom.remove(name);
-        if (whileStandby(local, QUERY_TIMEOUT, "pg_catalog.pg_drop_replication_slot(%s)".formatted(Quoting.literal(name)))
+        if (whileStandby(
+                        local,
+                        QUERY_TIMEOUT,
+                        "pg_catalog.pg_drop_replication_slot(%s)".formatted(Quoting.literal(name)))
                 .toOptional()
                 .isPresent()) {
             LOG.info("dropped this standby's copy of the replication slot {}", name);

@@ -1,6 +1,5 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.Condition.Code;

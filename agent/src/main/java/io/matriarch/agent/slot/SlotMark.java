@@ -1,6 +1,5 @@
 package io.matriarch.agent.slot;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.etcd.json.ProtocolJson;

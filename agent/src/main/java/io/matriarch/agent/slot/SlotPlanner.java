@@ -1,12 +1,11 @@
 package io.matriarch.agent.slot;
 
-
+import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.WalRetainers;
-import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.sql.SqlStep;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

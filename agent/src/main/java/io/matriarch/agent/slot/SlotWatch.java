@@ -1,15 +1,14 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,7 +127,8 @@ public final class SlotWatch implements AutoCloseable {
     /** A server that does not answer changes nothing that was reported. */
     private void round(BiConsumer<String, Optional<Condition>> report) {
         try {
-            if (server.isRunning() && sql.ask(QUERY_TIMEOUT, SlotPoll::read) instanceof Sql.Answer.Value<SlotPoll>(var poll)) {
+            if (server.isRunning()
+                    && sql.ask(QUERY_TIMEOUT, SlotPoll::read) instanceof Sql.Answer.Value<SlotPoll>(var poll)) {
                 // Also one that is still being created.
                 hasConsumers = poll.slots().stream()
                         .anyMatch(slot ->

@@ -1,18 +1,17 @@
 package io.matriarch.agent.slot;
 
-import io.matriarch.agent.postgres.ServerSettings;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.config.Configuration.StartAs;
 import io.matriarch.agent.postgres.MemberSettings;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -48,8 +47,7 @@ public final class UserSlots implements AutoCloseable {
 
     /** Reads the role that the data directory was last configured for. */
     @FunctionalInterface
-public 
-    interface RoleSource {
+    public interface RoleSource {
         StartAs configured() throws IOException;
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.protocol.id.Lsn;
 import java.nio.ByteBuffer;

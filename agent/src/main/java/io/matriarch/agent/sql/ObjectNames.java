@@ -1,7 +1,6 @@
 package io.matriarch.agent.sql;
 
 import io.matriarch.agent.postgres.Quoting;
-
 import io.matriarch.protocol.value.NameList;
 import java.sql.Connection;
 import java.sql.SQLException;

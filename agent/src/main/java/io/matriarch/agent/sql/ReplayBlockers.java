@@ -1,6 +1,5 @@
 package io.matriarch.agent.sql;
 
-
 import io.matriarch.agent.system.Waiting;
 import java.sql.Connection;
 import java.sql.SQLException;

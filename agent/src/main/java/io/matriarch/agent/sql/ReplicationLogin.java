@@ -1,13 +1,12 @@
 package io.matriarch.agent.sql;
 
 import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.system.ServerFiles;
-
 import io.matriarch.agent.postgres.ReceiverGate;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.member.PasswordChange;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +94,8 @@ public final class ReplicationLogin {
 
     private void write(ServerSettings settings) throws IOException {
         gate = gate.in(settings.cluster());
-        var text = Configuration.passwordFileText(settings.cluster().databaseSettings().replicationRole(), password(settings));
+        var text = Configuration.passwordFileText(
+                settings.cluster().databaseSettings().replicationRole(), password(settings));
         files.updateWithoutSync(file, gate.isOpen() && !isDetached && (gate.guards() || !foundEmpty) ? text : "");
         files.updateWithoutSync(Configuration.passwordFileOfPrograms(file), text);
     }

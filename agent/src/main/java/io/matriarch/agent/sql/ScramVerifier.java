@@ -1,6 +1,5 @@
 package io.matriarch.agent.sql;
 
-
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Optional;

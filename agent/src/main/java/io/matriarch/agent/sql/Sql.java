@@ -2,18 +2,17 @@ package io.matriarch.agent.sql;
 
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.ServerTls;
-import io.matriarch.agent.system.ServerFiles;
-
-import io.matriarch.agent.system.AgentSession;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.agent.system.AgentSession;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Withers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
@@ -34,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,17 +1,13 @@
 package io.matriarch.agent.sql;
 
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.IOException;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.Properties;
 
 /**
  * PostgreSQL compares a database's name in a login byte by byte, and the JDBC driver sends only UTF-8. So the driver is

@@ -1,10 +1,9 @@
 package io.matriarch.agent.sql;
 
-
-import java.nio.file.Path;
-import java.io.IOException;
 import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.system.AgentSession;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -73,9 +72,7 @@ public final class SuperuserSession {
     /** Additional options that only the PostgreSQL version of that data directory accepts. */
     public static String ofVersionIn(Path data) {
         try {
-            return DataLayout.majorVersion(data).orElse(0) >= FIRST_WITH_LOGIN_TRIGGERS
-                    ? NO_LOGIN_TRIGGERS
-                    : "";
+            return DataLayout.majorVersion(data).orElse(0) >= FIRST_WITH_LOGIN_TRIGGERS ? NO_LOGIN_TRIGGERS : "";
         } catch (IOException unreadable) {
             return "";
         }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.sql;
 
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.sql;
 
-
-import org.jspecify.annotations.Nullable;
-import java.net.InetAddress;
-import java.util.Properties;
-import javax.net.SocketFactory;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Properties;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The JDBC driver's {@code socketFactory} for a Unix domain socket, whose path is its {@code socketFactoryArg}. */
 public final class UnixSocketFactory extends SocketFactory {

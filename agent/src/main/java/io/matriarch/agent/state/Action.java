@@ -1,20 +1,19 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.backup.RestoreSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

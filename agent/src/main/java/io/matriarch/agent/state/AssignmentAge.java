@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import java.time.Duration;
 
 /**

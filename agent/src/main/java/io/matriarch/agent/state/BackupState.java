@@ -1,13 +1,12 @@
 package io.matriarch.agent.state;
 
-
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 
 /**
@@ -20,8 +19,7 @@ import java.util.Optional;
  * @param seen the result of the last check
  */
 @Withers
-public 
-record BackupState(
+public record BackupState(
         Optional<Ordered> job,
         Optional<Long> checking,
         long checkedNanos,
@@ -74,7 +72,10 @@ record BackupState(
     }
 
     public BackupState checking(long id, boolean leads, long now) {
-        return with().checking(Optional.of(id)).checkedNanos(now).wasPrimary(leads).build();
+        return with().checking(Optional.of(id))
+                .checkedNanos(now)
+                .wasPrimary(leads)
+                .build();
     }
 
     public BackupState seen(ArchiveReport report) {
@@ -83,6 +84,8 @@ record BackupState(
 
     /** Backups have been turned off. */
     public BackupState forgotten() {
-        return seen.isEmpty() ? this : with().wasPrimary(false).seen(Optional.empty()).build();
+        return seen.isEmpty()
+                ? this
+                : with().wasPrimary(false).seen(Optional.empty()).build();
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.protocol.report.FailsafeRequest;
 import java.util.Optional;
 
@@ -23,7 +22,8 @@ public record FailsafeState(Optional<FailsafeRequest> request, Optional<Acknowle
     /** @param persisted of the previous agent; its acknowledgement holds again for the whole duration, counted from now */
     public static FailsafeState atStart(PersistedState persisted, long now) {
         return new FailsafeState(
-                Optional.empty(), persisted.abstains().map(binds -> new Acknowledgement(Optional.empty(), now + binds.toNanos())));
+                Optional.empty(),
+                persisted.abstains().map(binds -> new Acknowledgement(Optional.empty(), now + binds.toNanos())));
     }
 
     public FailsafeState requesting(FailsafeRequest appeal) {

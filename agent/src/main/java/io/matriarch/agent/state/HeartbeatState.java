@@ -1,11 +1,10 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.agent.state.Action.SyncStandbys;
 import io.matriarch.core.failover.WalProgress;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 
 /**
@@ -19,8 +18,8 @@ import java.util.Optional;
  * @param acknowledgedIn the last epoch in which a heartbeat write was acknowledged as a client's commit would be
  */
 @Withers
-public 
-record HeartbeatState(Series local, Series synchronous, Optional<Extension> extension, Optional<Lsn> flushed, Epoch acknowledgedIn)
+public record HeartbeatState(
+        Series local, Series synchronous, Optional<Extension> extension, Optional<Lsn> flushed, Epoch acknowledgedIn)
         implements HeartbeatStateBuilder.With {
 
     /** A transaction under way. */

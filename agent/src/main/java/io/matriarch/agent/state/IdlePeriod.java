@@ -1,7 +1,5 @@
 package io.matriarch.agent.state;
 
-
-
 /**
  * Until {@code untilNanos} nothing is due but the poll at {@code lookAtNanos}. The two are equal when no poll is
  * due.

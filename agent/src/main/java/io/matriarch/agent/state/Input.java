@@ -1,15 +1,14 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
-import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.PeerServer;
 import java.util.List;
 import java.util.Optional;

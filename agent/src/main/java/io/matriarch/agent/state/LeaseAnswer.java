@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Release;

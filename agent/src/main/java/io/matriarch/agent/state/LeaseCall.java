@@ -1,10 +1,9 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbyRecord;
 
 /** A call to etcd about the leader key. */
 public sealed interface LeaseCall {

@@ -1,10 +1,9 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -27,8 +26,7 @@ import java.util.Optional;
  * @param refusal why the key could not be acquired
  */
 @Withers
-public 
-record LeaseState(
+public record LeaseState(
         Optional<LeaseHandle> handle,
         Optional<LeaseHandle> unanswered,
         boolean confirmed,

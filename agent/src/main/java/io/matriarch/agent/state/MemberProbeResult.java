@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
 

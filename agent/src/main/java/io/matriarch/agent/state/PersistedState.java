@@ -1,18 +1,17 @@
 package io.matriarch.agent.state;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.report.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport.Outcome;
+import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.wal.LastLeader;
 import io.matriarch.protocol.wal.Rebuild;
 import io.matriarch.protocol.wal.RecordedHistory;
-import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.wal.LastLeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +61,8 @@ public record PersistedState(
     }
 
     /** A new agent's. */
-    public static final PersistedState NONE = new PersistedState(Epoch.NONE, Optional.empty(), Optional.empty(), List.of());
+    public static final PersistedState NONE =
+            new PersistedState(Epoch.NONE, Optional.empty(), Optional.empty(), List.of());
 
     private static final int MOST_OUTCOMES = 32;
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
@@ -19,8 +18,7 @@ import java.util.Optional;
  * @param rewindFailed whether one of the failures is that of a rewind, after which it is cloned
  */
 @Withers
-public 
-record RejoinState(
+public record RejoinState(
         Optional<Fit> compatibility,
         boolean mustClone,
         int failures,

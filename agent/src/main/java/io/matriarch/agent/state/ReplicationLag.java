@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 

@@ -1,8 +1,7 @@
 package io.matriarch.agent.state;
 
-
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 
 /**
@@ -17,8 +16,7 @@ import java.util.Optional;
  * @param wanted whether a report was requested
  */
 @Withers
-public 
-record ReportingState(
+public record ReportingState(
         Optional<Long> pollId,
         long polledNanos,
         Optional<Saving> saving,
@@ -47,10 +45,7 @@ record ReportingState(
 
     public ReportingState polling(long id, long now) {
         var next = wanted == Wanted.AFTER_THE_NEXT_POLL ? Wanted.AFTER_THIS_POLL : wanted;
-        return with().pollId(Optional.of(id))
-                .polledNanos(now)
-                .wanted(next)
-                .build();
+        return with().pollId(Optional.of(id)).polledNanos(now).wanted(next).build();
     }
 
     public ReportingState polled() {

@@ -1,8 +1,7 @@
 package io.matriarch.agent.state;
 
-
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 
 /**
@@ -15,8 +14,7 @@ import java.util.Optional;
  * @param syncChangeNotBefore when a primary may repeat such a change that has failed
  */
 @Withers
-public 
-record RunningWork(
+public record RunningWork(
         Optional<Entry> main,
         Optional<Entry> background,
         Optional<Long> kill,
@@ -35,9 +33,7 @@ record RunningWork(
         if (work instanceof ServerWork.Count) {
             return changingSync(begun, syncChangeNotBefore);
         }
-        return work.runsInBackground()
-                ? withBackground(begun)
-                : withMain(begun);
+        return work.runsInBackground() ? withBackground(begun) : withMain(begun);
     }
 
     public RunningWork progress(Progress progress) {
@@ -53,9 +49,7 @@ record RunningWork(
         if (work instanceof ServerWork.Count) {
             return changingSync(Optional.empty(), syncChangeNotBefore);
         }
-        return work.runsInBackground()
-                ? withBackground(Optional.empty())
-                : withMain(Optional.empty());
+        return work.runsInBackground() ? withBackground(Optional.empty()) : withMain(Optional.empty());
     }
 
     /** Stops waiting for a timeline comparison with the previous upstream, which may never answer. */

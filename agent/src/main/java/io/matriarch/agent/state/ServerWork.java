@@ -1,17 +1,16 @@
 package io.matriarch.agent.state;
 
-
+import io.matriarch.agent.postgres.DiscardRule;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.DiscardRule;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.wal.DiscardedWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +31,7 @@ public sealed interface ServerWork {
     record StartAlone() implements ServerWork {}
 
     /** @param timeline the least number that its timeline may have */
-    record Promote(Duration patience, Optional<Timeline> timeline) implements ServerWork {
-    }
+    record Promote(Duration patience, Optional<Timeline> timeline) implements ServerWork {}
 
     record Follow(Upstream leader) implements ServerWork {}
 
@@ -98,8 +96,7 @@ public sealed interface ServerWork {
 
     record VerifyWal(List<Upstream> members) implements OnStorage {}
 
-    record AssessDiscard(Upstream upstream, DiscardRule.Grounds grounds) implements OnStorage {
-    }
+    record AssessDiscard(Upstream upstream, DiscardRule.Grounds grounds) implements OnStorage {}
 
     record QuarantineWal(DiscardedWal wal) implements OnStorage {}
 

@@ -1,10 +1,9 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.Startup;
-import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,12 +1,11 @@
 package io.matriarch.agent.state;
 
-
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.PostgresReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,11 +1,10 @@
 package io.matriarch.agent.state;
 
-
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 
 /**
@@ -19,8 +18,7 @@ import java.util.Optional;
  * @param lag of the standbys, where the cluster is not strict
  */
 @Withers
-public 
-record SyncStandbyState(
+public record SyncStandbyState(
         boolean known, Optional<StoredStandbys> recorded, Optional<Applied> applied, boolean foundAsync, StandbyLag lag)
         implements SyncStandbyStateBuilder.With {
 

@@ -1,8 +1,7 @@
 package io.matriarch.agent.state;
 
-
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
 
 /**
  * The note in the agent state file that the primary of {@code epoch} runs without a write deadline.

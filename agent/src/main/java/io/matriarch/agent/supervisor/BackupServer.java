@@ -1,9 +1,8 @@
 package io.matriarch.agent.supervisor;
 
+import io.matriarch.agent.backup.BackrestServer;
 import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
-import io.matriarch.agent.backup.BackrestServer;
 import io.matriarch.protocol.backup.BackupSecrets;
 import java.nio.file.Path;
 import java.util.List;

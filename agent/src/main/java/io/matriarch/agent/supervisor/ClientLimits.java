@@ -1,9 +1,8 @@
 package io.matriarch.agent.supervisor;
 
-import io.matriarch.agent.pgbouncer.Pgbouncer;
-
 import static io.matriarch.agent.pgbouncer.SessionQueue.number;
 
+import io.matriarch.agent.pgbouncer.Pgbouncer;
 import io.matriarch.protocol.sidecar.ServiceSpec;
 import java.util.List;
 import java.util.Optional;

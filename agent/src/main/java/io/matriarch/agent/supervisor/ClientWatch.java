@@ -1,22 +1,21 @@
 package io.matriarch.agent.supervisor;
 
+import static io.matriarch.agent.pgbouncer.SessionQueue.number;
+
+import io.matriarch.agent.access.AdmittedNetworks;
 import io.matriarch.agent.haproxy.Haproxy;
 import io.matriarch.agent.pgbouncer.Pgbouncer;
 import io.matriarch.agent.pgbouncer.PoolWatch;
 import io.matriarch.agent.pgbouncer.SessionQueue;
 import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
-import static io.matriarch.agent.pgbouncer.SessionQueue.number;
-
-import io.matriarch.agent.access.AdmittedNetworks;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.protocol.report.Condition;
-import io.matriarch.protocol.drain.ClientsReport;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.service.PoolLimits;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.drain.ClientsReport;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.sidecar.ServiceSpec;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.supervisor;
 
+import io.matriarch.agent.access.AdmittedNetworks;
 import io.matriarch.agent.exporter.ExporterProxy;
 import io.matriarch.agent.exporter.PostgresExporter;
 import io.matriarch.agent.haproxy.Haproxy;
 import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
-import io.matriarch.agent.access.AdmittedNetworks;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

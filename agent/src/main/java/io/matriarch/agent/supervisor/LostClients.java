@@ -2,11 +2,10 @@ package io.matriarch.agent.supervisor;
 
 import io.matriarch.agent.pgbouncer.Pgbouncer;
 import io.matriarch.agent.pgbouncer.PoolerConsole;
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.member.AgentConfig;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,8 +1,7 @@
 package io.matriarch.agent.supervisor;
 
-
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

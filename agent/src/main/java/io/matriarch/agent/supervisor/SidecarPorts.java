@@ -1,7 +1,6 @@
 package io.matriarch.agent.supervisor;
 
 import io.matriarch.agent.sidecar.Sidecar;
-
 import io.matriarch.agent.system.Processes;
 import io.matriarch.protocol.id.NodeAddress;
 import java.io.IOException;

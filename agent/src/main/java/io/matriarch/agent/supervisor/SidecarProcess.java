@@ -1,5 +1,6 @@
 package io.matriarch.agent.supervisor;
 
+import io.matriarch.agent.config.PoolerVersion;
 import io.matriarch.agent.haproxy.Haproxy;
 import io.matriarch.agent.haproxy.HaproxySocket;
 import io.matriarch.agent.haproxy.ServerStates;
@@ -10,31 +11,22 @@ import io.matriarch.agent.pgbouncer.PoolerReload;
 import io.matriarch.agent.pgbouncer.StaleServerConnections;
 import io.matriarch.agent.sidecar.FormerPrimaryProbe;
 import io.matriarch.agent.sidecar.Sidecar;
-import io.matriarch.agent.sidecar.SidecarState;
-
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Processes;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.config.PoolerVersion;
-import io.matriarch.agent.system.ProcessExit;
-import io.matriarch.agent.system.ProgramPath;
-import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.sidecar.Sidecar.Probe;
 import io.matriarch.agent.sidecar.Sidecar.Reload;
-import java.io.ByteArrayOutputStream;
+import io.matriarch.agent.sidecar.SidecarState;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ProcessExit;
+import io.matriarch.agent.system.Processes;
+import io.matriarch.agent.system.ProgramPath;
+import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.Waiting;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -84,7 +76,8 @@ public final class SidecarProcess {
     /** See {@link PoolerReload#usedServers}. They are closed by server_fast_close, which each reload turns off. */
     private List<String> usedServers = List.of();
 
-    public SidecarProcess(String name, Path directory, OsAccount account, Waiting waiting, FormerPrimaryProbe formerPrimary) {
+    public SidecarProcess(
+            String name, Path directory, OsAccount account, Waiting waiting, FormerPrimaryProbe formerPrimary) {
         this.name = name;
         this.home = directory.resolve(name);
         this.account = account;
@@ -119,7 +112,8 @@ public final class SidecarProcess {
 
     private Optional<String> readProcessFile() {
         try {
-            var writeProcessFile = Files.readString(home.resolve("process")).strip().split(" ", -1);
+            var writeProcessFile =
+                    Files.readString(home.resolve("process")).strip().split(" ", -1);
             process = Processes.alive(Long.parseLong(writeProcessFile[0]))
                     .filter(stat -> stat.startedTicks() == Long.parseLong(writeProcessFile[1]));
             return process.map(_ -> writeProcessFile[2]);
@@ -448,7 +442,8 @@ public final class SidecarProcess {
     /** Whether the changed files are in force. If the new worker cannot bind its ports, the old one goes on. */
     private boolean hasLoaded(Reload.MasterWorker dialogue) {
         try {
-            return HaproxySocket.ask(home.resolve(dialogue.socket()), dialogue.served().question())
+            return HaproxySocket.ask(
+                            home.resolve(dialogue.socket()), dialogue.served().question())
                     .lines()
                     .anyMatch(dialogue.served().line()::equals);
         } catch (IOException notNow) {

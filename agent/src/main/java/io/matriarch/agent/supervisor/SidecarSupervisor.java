@@ -1,5 +1,8 @@
 package io.matriarch.agent.supervisor;
 
+import io.matriarch.agent.access.AccessWatch;
+import io.matriarch.agent.access.PublishedPasswords;
+import io.matriarch.agent.config.PoolerVersion;
 import io.matriarch.agent.exporter.ExporterProxy;
 import io.matriarch.agent.exporter.PostgresExporter;
 import io.matriarch.agent.haproxy.CancelRelay;
@@ -8,30 +11,26 @@ import io.matriarch.agent.haproxy.Routing;
 import io.matriarch.agent.pgbouncer.Pgbouncer;
 import io.matriarch.agent.pgbouncer.PoolerConsole;
 import io.matriarch.agent.pgbouncer.SuccessorRedirect;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.sidecar.FormerPrimaryProbe;
+import io.matriarch.agent.sidecar.PrimaryChange;
 import io.matriarch.agent.sidecar.Sidecar;
+import io.matriarch.agent.sidecar.Sidecar.Reload;
 import io.matriarch.agent.sidecar.SidecarFacts;
 import io.matriarch.agent.sidecar.SidecarState;
-
-import io.matriarch.agent.access.AccessWatch;
-import io.matriarch.agent.access.PublishedPasswords;
 import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.config.PoolerVersion;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.sidecar.Sidecar.Reload;
-import io.matriarch.agent.sidecar.PrimaryChange;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.report.Condition;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.host.MemberStatus;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -97,8 +96,8 @@ public final class SidecarSupervisor implements AutoCloseable {
      */
     public SidecarSupervisor(Home home, OsAccount account, Waiting waiting, Conditions conditions) {
         this.directory = home.directory();
-        this.access =
-                new AccessWatch(home, new ServerFiles(account), waiting.ticker(), conditions::report, this::reconcileAgain);
+        this.access = new AccessWatch(
+                home, new ServerFiles(account), waiting.ticker(), conditions::report, this::reconcileAgain);
         this.account = account;
         this.waiting = waiting;
         this.conditions = conditions;
@@ -270,7 +269,9 @@ public final class SidecarSupervisor implements AutoCloseable {
         var inputs = List.<Object>of(next.config(), next.leader(), next.retired(), haproxy, collectors, admitted);
         if (!inputs.equals(renderedFrom) && (next.retired() || othersWait.hasPassed())) {
             var quietFilter = haproxy.map(HaproxyVersion::takesFilter).orElse(true);
-            others = next.retired() ? List.of() : DesiredSidecars.withoutPoolers(next, quietFilter, collectors, admitted);
+            others = next.retired()
+                    ? List.of()
+                    : DesiredSidecars.withoutPoolers(next, quietFilter, collectors, admitted);
             renderedFrom = inputs;
         } else if (!inputs.equals(renderedFrom)) {
             // HAProxy's orders name the former primary.
@@ -473,7 +474,9 @@ public final class SidecarSupervisor implements AutoCloseable {
             left = facts.filter(SidecarFacts::retired).isPresent() ? List.copyOf(workers.values()) : List.of();
         }
         waiting.until(
-                waiting.deadline(STOP_TIMEOUT), POLL_INTERVAL, () -> left.stream().allMatch(SidecarWorker::isStopped));
+                waiting.deadline(STOP_TIMEOUT),
+                POLL_INTERVAL,
+                () -> left.stream().allMatch(SidecarWorker::isStopped));
         synchronized (this) {
             threads.forEach(Thread::interrupt);
         }

@@ -5,11 +5,10 @@ import io.matriarch.agent.haproxy.Routing;
 import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.SidecarState;
-
-import io.matriarch.agent.supervisor.SidecarProcess.ProbeResult;
 import io.matriarch.agent.sidecar.SidecarState.Move;
-import io.matriarch.protocol.report.Condition;
+import io.matriarch.agent.supervisor.SidecarProcess.ProbeResult;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.report.Condition;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -158,10 +157,7 @@ final class SidecarWorker implements Runnable {
 
     private void reportSharedPort() {
         if (updates.isEmpty() && portRound(ticker.nanos()) != portRound(portsCheckedNanos)) {
-            report(
-                    "the port of ",
-                    Condition.Code.SIDECAR_FAILING,
-                    state.taken().flatMap(ports::shared));
+            report("the port of ", Condition.Code.SIDECAR_FAILING, state.taken().flatMap(ports::shared));
             portsCheckedNanos = ticker.nanos();
         }
     }

@@ -1,8 +1,5 @@
 package io.matriarch.agent.system;
 
-
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import java.time.Duration;
 
 /** A wait for a fixed time. */

@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import io.matriarch.protocol.report.ResourceHeadroom.Disk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import io.matriarch.protocol.spec.InstanceTags;
 import java.time.Duration;
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import io.matriarch.etcd.runtime.Pause;
 import java.time.Duration;
 

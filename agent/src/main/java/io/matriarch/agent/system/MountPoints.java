@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -21,9 +20,8 @@ public final class MountPoints {
     /** All mount points, including bind mounts. */
     public static List<Path> all() throws IOException {
         var points = new ArrayList<Path>();
-        for (var line : ServerFiles.text(Path.of("/proc/self/mountinfo"))
-                .lines()
-                .toList()) {
+        for (var line :
+                ServerFiles.text(Path.of("/proc/self/mountinfo")).lines().toList()) {
             try {
                 points.add(Path.of(ESCAPE.matcher(line.split(" ", -1)[4])
                         .replaceAll(octal ->

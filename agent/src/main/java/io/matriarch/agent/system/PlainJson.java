@@ -1,8 +1,6 @@
 package io.matriarch.agent.system;
 
-
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 
 /** Jackson with its default settings, for other programs' JSON. */
 public final class PlainJson {

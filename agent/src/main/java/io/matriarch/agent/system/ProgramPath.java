@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -83,7 +82,8 @@ public final class ProgramRunner {
     }
 
     /** Runs it. {@code errorLine} receives each line of its standard error, on another thread. */
-    public Result run(List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> errorLine) {
+    public Result run(
+            List<String> words, Map<String, String> environment, Duration timeout, Consumer<String> errorLine) {
         return run(words, environment, NO_INPUT, within(timeout), errorLine);
     }
 

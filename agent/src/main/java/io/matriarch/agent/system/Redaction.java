@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import java.util.regex.Pattern;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

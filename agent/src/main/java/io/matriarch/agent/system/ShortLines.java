@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

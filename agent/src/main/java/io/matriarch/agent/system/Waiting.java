@@ -1,9 +1,8 @@
 package io.matriarch.agent.system;
 
-
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

@@ -1,10 +1,9 @@
 package io.matriarch.agent.tls;
 
-
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.member.AgentConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.tls;
 
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,10 +1,9 @@
 package io.matriarch.agent.tls;
 
-
 import io.matriarch.etcd.pem.PrivateKeys;
 import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.member.TlsConfig.Certificate;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.tls;
 
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,19 +1,18 @@
 package io.matriarch.agent.upgrade;
 
-
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.directory.Tablespaces;
+import io.matriarch.agent.directory.WalVolume;
 import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UpgradeSteps;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.directory.WalVolume;
-import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SuperuserSession;
-import io.matriarch.agent.directory.Tablespaces;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.upgrade.StepResult;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

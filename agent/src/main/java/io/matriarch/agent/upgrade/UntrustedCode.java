@@ -1,16 +1,12 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

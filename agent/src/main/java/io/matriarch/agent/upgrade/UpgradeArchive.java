@@ -1,8 +1,7 @@
 package io.matriarch.agent.upgrade;
 
-
-import com.google.common.io.MoreFiles;
 import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.BufferedInputStream;
@@ -21,10 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;

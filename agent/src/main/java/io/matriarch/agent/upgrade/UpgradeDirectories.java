@@ -1,12 +1,11 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.directory.DataLayout;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.directory.DataReplacement;
+import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.ServerProcesses;
-import io.matriarch.agent.directory.Tablespaces;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.id.OperationId;
 import java.io.IOException;
 import java.nio.file.Files;

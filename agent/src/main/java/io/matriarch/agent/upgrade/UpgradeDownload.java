@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.postgres.UpgradeSteps;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.system.Redaction;
 import io.matriarch.agent.system.ShortLines;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;

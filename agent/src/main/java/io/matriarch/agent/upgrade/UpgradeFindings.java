@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

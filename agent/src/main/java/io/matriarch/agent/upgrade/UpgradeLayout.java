@@ -1,10 +1,9 @@
 package io.matriarch.agent.upgrade;
 
-
-import io.matriarch.agent.system.MountPoints;
-import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.directory.WalVolume;
+import io.matriarch.agent.system.MountPoints;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.directory.Tablespaces;
 import java.io.BufferedReader;
 import java.io.IOException;

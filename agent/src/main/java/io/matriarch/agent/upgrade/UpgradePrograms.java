@@ -1,16 +1,15 @@
 package io.matriarch.agent.upgrade;
 
-
-import io.matriarch.agent.directory.DataLayout;
-import io.matriarch.agent.system.AgentSession;
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.directory.ControlBytes;
 import io.matriarch.agent.directory.ControlFile;
-import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.directory.Tablespaces;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.system.AgentSession;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.core.time.Ticker;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.upgrade;
 
-
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.backup.BackrestFiles;
-import io.matriarch.agent.directory.WalVolume;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.directory.WalVolume;
 import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.upgrade.StepResult;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.Quoting;
 import java.io.IOException;

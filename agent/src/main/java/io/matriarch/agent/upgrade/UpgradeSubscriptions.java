@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import io.matriarch.agent.config.Configuration;
 import java.io.IOException;
 import java.util.List;

@@ -1,17 +1,16 @@
 package io.matriarch.agent.upgrade;
 
-
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.backup.BackrestFiles;
 import io.matriarch.agent.backup.UnarchivedWal;
 import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.system.Durations;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.system.Durations;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +133,8 @@ record UpgradeWalArchiving(PostgresServer.Home home, ServerSettings settings, Os
                             + "; check the archive for a partial copy of that file");
                 case ProgramRunner.Result.TimedOut _ ->
                     throw new IOException(failure + " did not end within " + Durations.text(timeout));
-                case ProgramRunner.Result.NotStarted(var why) -> throw new IOException(failure + " did not start: " + why);
+                case ProgramRunner.Result.NotStarted(var why) ->
+                    throw new IOException(failure + " did not start: " + why);
             }
         }
     }

@@ -1,13 +1,12 @@
 package io.matriarch.agent.vip;
 
-
 import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.ProgramRunner.Result;
 import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ProgramRunner.Result;
 import io.matriarch.agent.vip.VirtualIpLease.Lifetime;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.vip;
 
-
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.matriarch.agent.vip;
 
 import io.matriarch.agent.runtime.Conditions;
-
 import io.matriarch.agent.vip.HostAddress.Kept;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.vip.VirtualIpKey;
 import io.matriarch.etcd.vip.VirtualIpKey.Outcome;
 import io.matriarch.etcd.vip.VirtualIpRecord;
@@ -10,7 +10,6 @@ import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

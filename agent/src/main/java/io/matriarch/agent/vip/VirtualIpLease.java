@@ -1,6 +1,5 @@
 package io.matriarch.agent.vip;
 
-
 import io.matriarch.etcd.vip.VirtualIpRecord;
 import java.time.Duration;
 import java.util.Optional;

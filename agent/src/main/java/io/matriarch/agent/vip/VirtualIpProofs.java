@@ -1,8 +1,7 @@
 package io.matriarch.agent.vip;
 
-
-import io.matriarch.etcd.vip.VirtualIpRecord;
 import io.matriarch.etcd.vip.VirtualIpObservation;
+import io.matriarch.etcd.vip.VirtualIpRecord;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.vip;
 
-
 import io.matriarch.protocol.etcd.LeaseTimings;
 import java.time.Duration;
 
@@ -17,7 +16,8 @@ public record VirtualIpTimings(Duration hold, Duration renewEvery) {
      * address stays on its host for 1.5 s without an answer from etcd or a heartbeat write, which is as long as etcd
      * needs to elect a leader.
      */
-    private static final VirtualIpTimings SHORTEST = new VirtualIpTimings(Duration.ofMillis(2_800), Duration.ofMillis(300));
+    private static final VirtualIpTimings SHORTEST =
+            new VirtualIpTimings(Duration.ofMillis(2_800), Duration.ofMillis(300));
 
     /**
      * For how long after a write of the key proofs may replace the next write. It is part of the key's format, and
@@ -32,7 +32,9 @@ public record VirtualIpTimings(Duration hold, Duration renewEvery) {
      */
     static VirtualIpTimings forLease(LeaseTimings leader, boolean quorum) {
         var hold = leader.ttl().minus(leader.renewEvery().multipliedBy(2));
-        return quorum || hold.compareTo(SHORTEST.hold()) < 0 ? SHORTEST : new VirtualIpTimings(hold, leader.renewEvery());
+        return quorum || hold.compareTo(SHORTEST.hold()) < 0
+                ? SHORTEST
+                : new VirtualIpTimings(hold, leader.renewEvery());
     }
 
     /** The time that the key states. An agent of 0.4.0 waits for all of it. */

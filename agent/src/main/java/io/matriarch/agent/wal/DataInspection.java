@@ -1,13 +1,12 @@
 package io.matriarch.agent.wal;
 
-
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.directory.ControlBytes;
+import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.directory.RestoredData;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postmaster.Programs;
-import io.matriarch.agent.directory.RestoredData;
-import io.matriarch.agent.directory.ControlBytes;
-import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.id.SystemIdentifier;

@@ -1,11 +1,10 @@
 package io.matriarch.agent.wal;
 
-import io.matriarch.agent.postgres.DiscardedWalParameter;
-
-import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.config.InheritedConfiguration;
-import io.matriarch.agent.postmaster.Postmaster;
+import io.matriarch.agent.postgres.DiscardedWalParameter;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postmaster.Postmaster;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.Signal;
 import java.io.IOException;

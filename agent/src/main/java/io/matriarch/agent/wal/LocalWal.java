@@ -1,18 +1,17 @@
 package io.matriarch.agent.wal;
 
-
+import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.agent.postmaster.Postmaster;
-import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.backup.TestedVersions;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.TestedVersions;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.wal.WalPosition;
-import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -286,7 +285,8 @@ public final class LocalWal {
     public Optional<TimelineCompatibility.WalHistory> walHistory(PostgresReport running) throws IOException {
         var control = inspection.control();
         var history = history();
-        return wholeRecords(control, running).map(end -> new TimelineCompatibility.WalHistory(control.system(), history, end));
+        return wholeRecords(control, running)
+                .map(end -> new TimelineCompatibility.WalHistory(control.system(), history, end));
     }
 
     /**

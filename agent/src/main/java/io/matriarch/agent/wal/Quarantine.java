@@ -1,6 +1,5 @@
 package io.matriarch.agent.wal;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.system.ServerFiles;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.wal;
 
-
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.wal;
 
-
 import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.wal;
 
-
+import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.system.Durations;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.directory.Tablespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

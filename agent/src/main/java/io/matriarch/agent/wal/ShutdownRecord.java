@@ -1,6 +1,5 @@
 package io.matriarch.agent.wal;
 
-
 import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;

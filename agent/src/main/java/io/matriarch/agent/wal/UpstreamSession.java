@@ -1,26 +1,25 @@
 package io.matriarch.agent.wal;
 
-
-import io.matriarch.agent.system.AgentSession;
-import io.matriarch.agent.postgres.TimelineCompatibility;
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.directory.OwnerId;
-import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.agent.sql.ReplicationLogin;
 import io.matriarch.agent.config.ServerTls;
+import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.postgres.TimelineCompatibility;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.slot.PromotionSlot;
+import io.matriarch.agent.sql.ReplicationLogin;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.agent.sql.SuperuserSession;
-import io.matriarch.agent.slot.PromotionSlot;
+import io.matriarch.agent.system.AgentSession;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.state.SitePair;
-import io.matriarch.core.time.Ticker;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -351,7 +350,8 @@ public final class UpstreamSession implements AutoCloseable {
             }
             try (var row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
                 row.next();
-                return new TimelineCompatibility.WalHistory(system, TimelineHistory.parse(timeline, row.getString(2)), position, standby);
+                return new TimelineCompatibility.WalHistory(
+                        system, TimelineHistory.parse(timeline, row.getString(2)), position, standby);
             }
         }
     }

@@ -1,8 +1,7 @@
 package io.matriarch.agent.wal;
 
-
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

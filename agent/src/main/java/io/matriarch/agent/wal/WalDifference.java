@@ -1,8 +1,7 @@
 package io.matriarch.agent.wal;
 
-import io.matriarch.agent.postgres.Timelines;
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.Timelines;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.wal;
 
-
 import io.matriarch.protocol.id.Lsn;
 
 /**

@@ -1,12 +1,11 @@
 package io.matriarch.agent.wal;
 
-import io.matriarch.agent.postgres.Timelines;
-
-import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.postgres.Timelines;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

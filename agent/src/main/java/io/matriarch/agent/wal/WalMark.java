@@ -1,6 +1,5 @@
 package io.matriarch.agent.wal;
 
-
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;

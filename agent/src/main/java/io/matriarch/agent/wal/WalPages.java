@@ -1,9 +1,8 @@
 package io.matriarch.agent.wal;
 
-import io.matriarch.agent.postgres.Timelines;
-
-import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.postgres.Timelines;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import java.io.IOException;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.wal;
 
-import io.matriarch.agent.postgres.Timelines;
-
+import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.postgres.Timelines;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.id.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

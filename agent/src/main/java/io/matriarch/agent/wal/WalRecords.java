@@ -1,9 +1,8 @@
 package io.matriarch.agent.wal;
 
-
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.wal.WalPosition;
-import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.watchdog;
 
-
 import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.watchdog;
 
-
 import io.matriarch.agent.deadman.WatchdogDeadline;
 import java.util.function.LongConsumer;
 

@@ -1,9 +1,8 @@
 package io.matriarch.agent.watchdog;
 
-
-import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.deadman.WatchdogConnection;
 import io.matriarch.agent.deadman.WatchdogConnection.Order;
+import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.system.Waiting;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -77,10 +76,12 @@ public final class WatchdogLink implements WatchdogClient {
                 there -> LOG.info(
                         "found the watchdog, process {}", there.greeting().processId()),
                 () -> LOG.info("no watchdog process is running"));
-        var watchdogDeadline = found.map(there -> there.greeting().deadline()).orElse(new WatchdogDeadline.NoWatchdog());
+        var watchdogDeadline =
+                found.map(there -> there.greeting().deadline()).orElse(new WatchdogDeadline.NoWatchdog());
         synchronized (this) {
             // If the watchdog dies before this agent's first order, its replacement gets the same deadline.
-            latest = new Order(1, found.isPresent() ? watchdogDeadline : new WatchdogDeadline.Disarmed(), Optional.empty());
+            latest = new Order(
+                    1, found.isPresent() ? watchdogDeadline : new WatchdogDeadline.Disarmed(), Optional.empty());
             found.ifPresent(this::connected);
         }
         keeper.start();
@@ -117,7 +118,9 @@ public final class WatchdogLink implements WatchdogClient {
 
     @Override
     public synchronized boolean isGuarding() {
-        return line.isPresent() && latest.deadline() instanceof WatchdogDeadline.Armed && acknowledged >= armedFromOrder;
+        return line.isPresent()
+                && latest.deadline() instanceof WatchdogDeadline.Armed
+                && acknowledged >= armedFromOrder;
     }
 
     // The keeper's thread
@@ -248,8 +251,9 @@ public final class WatchdogLink implements WatchdogClient {
     public static Optional<Long> deadlineAt(Path socket, long whileResting) {
         var found = connect(socket, MAX_TIMEOUT);
         found.ifPresent(there -> there.wire().close());
-        return found.map(
-                there -> there.greeting().deadline() instanceof WatchdogDeadline.Armed guard ? guard.untilNanos() : whileResting);
+        return found.map(there -> there.greeting().deadline() instanceof WatchdogDeadline.Armed guard
+                ? guard.untilNanos()
+                : whileResting);
     }
 
     private Optional<Connection> connect() {

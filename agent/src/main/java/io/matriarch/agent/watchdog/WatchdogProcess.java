@@ -1,6 +1,5 @@
 package io.matriarch.agent.watchdog;
 
-
 import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.agent.system.Waiting;
 import java.io.File;

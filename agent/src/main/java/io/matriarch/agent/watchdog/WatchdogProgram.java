@@ -1,6 +1,5 @@
 package io.matriarch.agent.watchdog;
 
-
 import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.ClassPath;

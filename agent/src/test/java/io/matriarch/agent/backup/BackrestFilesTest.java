@@ -1,19 +1,18 @@
 package io.matriarch.agent.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.config.Configuration;
 import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BundleSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.backup.S3Spec;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +51,9 @@ class BackrestFilesTest {
                 new TreeMap<>(),
                 secrets,
                 new TreeMap<>(),
-                Optional.empty(), Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test
@@ -98,7 +99,8 @@ class BackrestFilesTest {
                         "repo1-retention-full-type=time",
                         "repo1-retention-full=14")
                 .noneMatch(line -> line.startsWith("repo1-bundle-size") || line.startsWith("repo1-storage-verify-tls"));
-        assertThat(files.command(settings(secrets).instance().cluster(), "info")).noneMatch(word -> word.contains("S3User"));
+        assertThat(files.command(settings(secrets).instance().cluster(), "info"))
+                .noneMatch(word -> word.contains("S3User"));
         assertThat(files.archiveCommand(settings(secrets))).doesNotContain("S3User");
     }
 

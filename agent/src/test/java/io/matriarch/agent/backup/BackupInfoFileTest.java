@@ -1,13 +1,12 @@
 package io.matriarch.agent.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.backup.ForkedArchive.Damage;

@@ -1,21 +1,20 @@
 package io.matriarch.agent.backup;
 
-import io.matriarch.agent.recovery.BackupRecovery;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.postgres.JobFixture;
+import io.matriarch.agent.recovery.BackupRecovery;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.job.SideJob;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.DrillSpec;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.job.SideJob;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,7 +148,8 @@ final class DrillIT {
                         _ -> {}))
                 .asString()
                 .contains("before consistent recovery point");
-        LocalServers.assertDone(cluster.backups.restore(primary.settings(), operation, RestoreSpec.to(target), _ -> {}));
+        LocalServers.assertDone(
+                cluster.backups.restore(primary.settings(), operation, RestoreSpec.to(target), _ -> {}));
         cluster.backups.discard(operation);
     }
 

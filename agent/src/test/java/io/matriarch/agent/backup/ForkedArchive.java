@@ -1,29 +1,28 @@
 package io.matriarch.agent.backup;
 
-import io.matriarch.agent.recovery.BackrestRestore;
-import io.matriarch.agent.recovery.RestoreSources;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.server.Backrest;
-import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.directory.RestoredData;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postmaster.Programs;
-import io.matriarch.agent.directory.RestoredData;
+import io.matriarch.agent.recovery.BackrestRestore;
+import io.matriarch.agent.recovery.RestoreSources;
+import io.matriarch.agent.server.Backrest;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.wal.DataInspection;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +92,10 @@ final class ForkedArchive implements AutoCloseable {
         LocalServers.account().own(repository);
         var shared = Optional.of(new BackupSpec(Optional.of(repository.toString()), 2, false));
         herd = LocalServers.of(
-                4, "", ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(shared)), new TreeMap<>());
+                4,
+                "",
+                ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(shared)),
+                new TreeMap<>());
         primary = herd.member(2);
     }
 

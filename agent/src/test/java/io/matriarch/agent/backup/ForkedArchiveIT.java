@@ -1,14 +1,13 @@
 package io.matriarch.agent.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.backup.ForkedArchive.Damage;
 import io.matriarch.agent.backup.ForkedArchive.Kind;
 import io.matriarch.agent.backup.ForkedArchive.Target;
+import io.matriarch.agent.postgres.PostgresServer.CatchUp;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.wal.HistoryFiles;
 import io.matriarch.protocol.id.Timeline;

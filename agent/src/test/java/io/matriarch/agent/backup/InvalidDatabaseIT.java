@@ -1,19 +1,18 @@
 package io.matriarch.agent.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.postgres.JobFixture;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.job.JobResult;
-import io.matriarch.protocol.job.SideJob;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryProgress;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.job.JobResult;
+import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

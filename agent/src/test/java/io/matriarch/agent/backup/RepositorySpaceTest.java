@@ -1,12 +1,11 @@
 package io.matriarch.agent.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.ResourceHeadroom;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -1,33 +1,32 @@
 package io.matriarch.agent.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.server.Backrest;
-import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.directory.OwnerId;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.directory.OwnerId;
+import io.matriarch.agent.server.Backrest;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.backup.BackupOptions;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.Retention;
-import io.matriarch.protocol.backup.BackupOptions;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.backup.PitrSource;
-import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -171,7 +170,9 @@ class StanzaOwnershipIT {
         var recovered = copy(1, repository("first", 1), off).member(1);
         var created = recovered.settings();
         var lifted = withInterior(
-                created, new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(PITR)), Optional.empty());
+                created,
+                new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(PITR)),
+                Optional.empty());
         LocalServers.assertDone(recovered.server().reconfigure(lifted));
         LocalServers.assertDone(backrest(recovered).takeOver(lifted, _ -> {}));
 
@@ -327,7 +328,8 @@ class StanzaOwnershipIT {
         var herd = herd(
                 size,
                 declared(backups)
-                        .withInterior(new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(origin))));
+                        .withInterior(
+                                new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.of(origin))));
         herd.bootstrap(1);
         return herd;
     }
@@ -360,7 +362,9 @@ class StanzaOwnershipIT {
                 old.rolePasswords(),
                 old.backupSecrets(),
                 old.baselines(),
-                former, Optional.empty(), Optional.empty());
+                former,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private LocalServers herd(int size, ClusterSettings declared) {

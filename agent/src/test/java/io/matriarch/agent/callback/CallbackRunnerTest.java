@@ -1,11 +1,10 @@
 package io.matriarch.agent.callback;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.supervisor.Sentences;
 import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.supervisor.Sentences;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Files;

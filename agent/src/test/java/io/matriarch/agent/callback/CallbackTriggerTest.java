@@ -1,6 +1,5 @@
 package io.matriarch.agent.callback;
 
-
 import static io.matriarch.agent.callback.Callback.Role.PRIMARY;
 import static io.matriarch.agent.callback.Callback.Role.REPLICA;
 import static org.assertj.core.api.Assertions.assertThat;

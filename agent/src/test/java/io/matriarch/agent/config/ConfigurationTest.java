@@ -1,25 +1,24 @@
 package io.matriarch.agent.config;
 
-import io.matriarch.agent.access.AccessRules;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.config.Configuration.StartAs;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.AccessSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.DeclaredRole;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +74,18 @@ class ConfigurationTest {
         var address = Optional.of(new VirtualIpSpec(new NodeAddress("10.10.10.2"), 24, Optional.empty()));
         var usual = configuration(new TreeMap<>());
         var alone = usual.settings().cluster().withPeriphery(SidecarSettings.NONE.withVirtualAddress(address));
-        var text = new Configuration(usual.settings().withCluster(alone), usual.parameters(), usual.sockets(), usual.passwordFile(), Configuration.NO_STANDBYS, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false)
+        var text = new Configuration(
+                        usual.settings().withCluster(alone),
+                        usual.parameters(),
+                        usual.sockets(),
+                        usual.passwordFile(),
+                        Configuration.NO_STANDBYS,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false)
                 .render(new StartAs.Primary());
         assertThat(text).contains("listen_addresses = '*'");
     }
@@ -157,7 +167,9 @@ class ConfigurationTest {
     void readsForWhomItWaitsFromWhatItRenders() {
         var standbys = StandbySet.of(List.of(InstanceId.parse("pg-test-1"), InstanceId.parse("pg-test-3")));
         for (var rule : List.of(
-                Configuration.standbyNamesFor(new Epoch(5), standbys), Configuration.BLOCK_ALL_COMMITS, Configuration.NO_STANDBYS)) {
+                Configuration.standbyNamesFor(new Epoch(5), standbys),
+                Configuration.BLOCK_ALL_COMMITS,
+                Configuration.NO_STANDBYS)) {
             var text = configuration(new TreeMap<>(), rule).render(new StartAs.Primary());
             assertThat(Configuration.standbyNamesIn(text)).isEqualTo(rule);
         }
@@ -166,7 +178,8 @@ class ConfigurationTest {
     @Test
     void aStandbyOfALeaderThatCountsStreamsUnderTheNameOfTheEpoch() {
         var leader = new Upstream("pg-test-1", new NodeAddress("10.10.10.11"), 5432, Optional.of(new Epoch(5)));
-        var text = configuration(new TreeMap<>(), Configuration.BLOCK_ALL_COMMITS).render(new StartAs.Standby(leader));
+        var text =
+                configuration(new TreeMap<>(), Configuration.BLOCK_ALL_COMMITS).render(new StartAs.Standby(leader));
         assertThat(text).contains("application_name=''pg-test-2@5''");
         assertThat(Configuration.upstreamIn(text)).contains(leader);
     }
@@ -248,18 +261,29 @@ class ConfigurationTest {
         var members = List.of(
                 new Member(InstanceId.parse("pg-test-1"), new NodeAddress("10.10.10.11")),
                 new Member(InstanceId.parse("pg-test-2"), new NodeAddress("10.10.10.12")));
-        return new Configuration(new ServerSettings(
+        return new Configuration(
+                new ServerSettings(
                         InstanceId.parse("pg-test-2"),
                         new NodeAddress("10.10.10.12"),
                         settings,
                         members,
                         new Secret("s3cret"),
                         new Secret("s3cret"),
-                        new TreeMap<>()), new Parameters(
+                        new TreeMap<>()),
+                new Parameters(
                         settings.parameterDigest(),
                         Configuration.applicable(settings.parameters()),
                         new TreeMap<>(),
-                        ofPrimary), Path.of("/base/sockets"), Path.of("/base/secrets/pgpass"), waitsFor, Optional.empty(), Optional.empty(), Optional.of(new SelfSignedCertificate.Pair(
-                        Path.of("/base/secrets/server.crt"), Path.of("/base/secrets/server.key"))), Optional.empty(), Optional.empty(), false);
+                        ofPrimary),
+                Path.of("/base/sockets"),
+                Path.of("/base/secrets/pgpass"),
+                waitsFor,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new SelfSignedCertificate.Pair(
+                        Path.of("/base/secrets/server.crt"), Path.of("/base/secrets/server.key"))),
+                Optional.empty(),
+                Optional.empty(),
+                false);
     }
 }

@@ -1,18 +1,17 @@
 package io.matriarch.agent.config;
 
-import io.matriarch.agent.access.AccessRules;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.OsAccount;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.config.Configuration.StartAs;
+import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;

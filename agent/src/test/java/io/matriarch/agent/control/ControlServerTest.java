@@ -1,15 +1,14 @@
 package io.matriarch.agent.control;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.agent.rules.TestChannel;
 import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.agent.state.Input;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ReportDeltas;
+import io.matriarch.protocol.agent.ToAgent;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;

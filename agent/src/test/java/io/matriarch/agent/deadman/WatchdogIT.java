@@ -1,20 +1,19 @@
 package io.matriarch.agent.deadman;
 
-import io.matriarch.agent.state.AgentProcesses;
-import io.matriarch.agent.state.AgentWorld;
-
 import static io.matriarch.agent.state.AgentProcesses.EXPIRING;
 import static io.matriarch.agent.state.AgentProcesses.LASTING;
 import static io.matriarch.agent.state.AgentProcesses.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.state.AgentProcesses;
 import io.matriarch.agent.state.AgentProcesses.Agent;
-import io.matriarch.agent.system.StoppedProcesses;
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.agent.system.Processes;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.Epoch;
+import io.matriarch.agent.system.StoppedProcesses;
 import io.matriarch.core.testing.Eventually;
 import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.Epoch;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;

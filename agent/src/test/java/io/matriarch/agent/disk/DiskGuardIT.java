@@ -1,19 +1,18 @@
 package io.matriarch.agent.disk;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.server.LocalPostgres;
 import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.server.LocalPostgres;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.core.disk.DiskState;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.protocol.disk.DiskStep;
 import io.matriarch.protocol.disk.DiskStep.Stage;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.report.PostgresReport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -160,7 +159,11 @@ class DiskGuardIT {
         agent.guardDisks();
 
         await(Stage.WRITES_REFUSED);
-        assertThat(agent.observe(LocalServers.LOOK).supplies().space().orElseThrow().steps())
+        assertThat(agent.observe(LocalServers.LOOK)
+                        .supplies()
+                        .space()
+                        .orElseThrow()
+                        .steps())
                 .extracting(DiskStep::stage)
                 .containsExactly(Stage.WRITES_REFUSED);
     }
@@ -190,7 +193,9 @@ class DiskGuardIT {
                         .isEqualTo("t"));
         var target = "host=%s port=%d user=postgres password=%s target_session_attrs="
                 .formatted(
-                        member.home().sockets(), member.settings().cluster().port(), LocalServers.SUPERUSER_PASSWORD.value());
+                        member.home().sockets(),
+                        member.settings().cluster().port(),
+                        LocalServers.SUPERUSER_PASSWORD.value());
         assertThat(run("psql", "-XAtc", "SELECT 1", target + "read-write")).contains("read-only");
         assertThat(run("psql", "-XAtc", "SELECT 1", target + "primary")).isEqualTo("1");
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.drain;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.drain.ClientsReport.Phase;

@@ -1,22 +1,21 @@
 package io.matriarch.agent.exporter;
 
-import io.matriarch.agent.sidecar.SidecarFacts;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.postgres.UpgradingServers;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

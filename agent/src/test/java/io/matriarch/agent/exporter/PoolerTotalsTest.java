@@ -1,6 +1,5 @@
 package io.matriarch.agent.exporter;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

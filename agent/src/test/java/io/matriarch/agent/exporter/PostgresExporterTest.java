@@ -1,20 +1,19 @@
 package io.matriarch.agent.exporter;
 
-import io.matriarch.agent.sidecar.Sidecar;
-import io.matriarch.agent.sidecar.SidecarFacts;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.agent.sidecar.Sidecar;
+import io.matriarch.agent.sidecar.SidecarFacts;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +30,7 @@ class PostgresExporterTest {
             .withNamed(new TreeMap<>(Map.of("pg_exporter_program", "/opt/pg_exporter")));
 
     private static Optional<Sidecar> exporter(SidecarSettings periphery) {
-        return PostgresExporter.of(
-                facts(ClusterSettings.defaults().withPeriphery(periphery), "pg-test-1"), List.of());
+        return PostgresExporter.of(facts(ClusterSettings.defaults().withPeriphery(periphery), "pg-test-1"), List.of());
     }
 
     private static SidecarFacts facts(ClusterSettings settings, String leader) {
@@ -102,8 +100,8 @@ class PostgresExporterTest {
     void pgExporterReadsThePoolerThatServesThisInstancesClients() {
         var own = WITH_PG_EXPORTER.withNamed(new TreeMap<>(
                 Map.of("pg_exporter_program", "/opt/pg_exporter", "pgbouncer_exporter_collectors", "/etc/pooler.yml")));
-        var onPrimary = PostgresExporter.ofPooler(facts(WITH_PG_EXPORTER, "pg-test-1"))
-                .orElseThrow();
+        var onPrimary =
+                PostgresExporter.ofPooler(facts(WITH_PG_EXPORTER, "pg-test-1")).orElseThrow();
         var onStandby = PostgresExporter.ofPooler(facts(own, "pg-test-2")).orElseThrow();
 
         assertThat(onPrimary.files().get("url")).contains("pg-test-1%2Fpgbouncer-leader&port=6433");

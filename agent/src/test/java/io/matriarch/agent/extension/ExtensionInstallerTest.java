@@ -1,9 +1,8 @@
 package io.matriarch.agent.extension;
 
-import io.matriarch.agent.postmaster.Programs;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,12 +39,15 @@ class ExtensionInstallerTest {
         var arrived = new AtomicInteger();
         var installer = new ExtensionInstaller(host, conditions::add);
         installer.begin(arrived::incrementAndGet);
-        assertThat(installer.requestInstall(List.of("there", "semver"), programs)).isTrue();
-        assertThat(installer.requestInstall(List.of("there", "semver"), programs)).isTrue();
+        assertThat(installer.requestInstall(List.of("there", "semver"), programs))
+                .isTrue();
+        assertThat(installer.requestInstall(List.of("there", "semver"), programs))
+                .isTrue();
 
         host.gate.countDown();
         Eventually.within(TIMEOUT, () -> arrived.get() == 1);
-        assertThat(installer.requestInstall(List.of("semver", "there"), programs)).isFalse();
+        assertThat(installer.requestInstall(List.of("semver", "there"), programs))
+                .isFalse();
         assertThat(host.installed).containsExactly("postgresql-15-semver, keeping postgresql-15=15.8");
         assertThat(conditions).containsExactly(Optional.empty());
         installer.close();

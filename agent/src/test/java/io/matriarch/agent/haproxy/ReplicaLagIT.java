@@ -1,39 +1,38 @@
 package io.matriarch.agent.haproxy;
 
-import io.matriarch.agent.pgbouncer.TestSidecars;
-import io.matriarch.agent.rest.FakeInquiry;
-import io.matriarch.agent.sidecar.FormerPrimaryProbe;
-import io.matriarch.agent.sidecar.SidecarFacts;
-import io.matriarch.agent.supervisor.SidecarProcess;
-
 import static io.matriarch.core.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.matriarch.agent.rules.NoHttps;
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
+import io.matriarch.agent.pgbouncer.TestSidecars;
+import io.matriarch.agent.rest.FakeInquiry;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.agent.rules.NoHttps;
+import io.matriarch.agent.sidecar.FormerPrimaryProbe;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.supervisor.SidecarProcess;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -122,7 +121,14 @@ final class ReplicaLagIT {
     private void start() throws IOException {
         for (var member : MEMBERS) {
             var config = config(member);
-            agents.add(RestServer.start(new InetSocketAddress(InetAddress.ofLiteral(member.address().value()), config.settings().restPort()), NoHttps.configured(), () -> Optional.of(snapshot(config)), etcd, Ticker.system()));
+            agents.add(RestServer.start(
+                    new InetSocketAddress(
+                            InetAddress.ofLiteral(member.address().value()),
+                            config.settings().restPort()),
+                    NoHttps.configured(),
+                    () -> Optional.of(snapshot(config)),
+                    etcd,
+                    Ticker.system()));
         }
         var facts =
                 new SidecarFacts(config(MEMBERS.getFirst()), PRIMARY, false, Optional.empty(), false, Optional.empty());

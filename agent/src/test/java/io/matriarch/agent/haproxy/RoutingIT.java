@@ -1,35 +1,34 @@
 package io.matriarch.agent.haproxy;
 
-import io.matriarch.agent.pgbouncer.TestSidecars;
-import io.matriarch.agent.sidecar.FormerPrimaryProbe;
-import io.matriarch.agent.sidecar.SidecarFacts;
-import io.matriarch.agent.supervisor.LosableHost;
-import io.matriarch.agent.supervisor.SidecarProcess;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.matriarch.agent.haproxy.RoutingRules.Server;
+import io.matriarch.agent.pgbouncer.TestSidecars;
+import io.matriarch.agent.sidecar.FormerPrimaryProbe;
+import io.matriarch.agent.sidecar.PrimaryChange;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.supervisor.LosableHost;
+import io.matriarch.agent.supervisor.SidecarProcess;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.haproxy.RoutingRules.Server;
-import io.matriarch.agent.sidecar.PrimaryChange;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -241,8 +240,8 @@ class RoutingIT {
         agents.getFirst().stop(0);
         await(1, Server::hasSilentAgent);
         routing = new Routing(directory.resolve("haproxy"), nanos::get, probe);
-        consider(new SidecarFacts(
-                facts(1).config(), Optional.empty(), true, Optional.empty(), false, Optional.empty()));
+        consider(
+                new SidecarFacts(facts(1).config(), Optional.empty(), true, Optional.empty(), false, Optional.empty()));
         consider(facts(1));
         assertThat(answers(sessions)).containsOnly(1);
 
@@ -274,8 +273,8 @@ class RoutingIT {
 
         var usual = facts(1);
         var settings = usual.config().settings();
-        var standby =
-                settings.withInterior(settings.databaseSettings().from(new UpstreamSpec(new NodeAddress("127.7.8.9"), 5432)));
+        var standby = settings.withInterior(
+                settings.databaseSettings().from(new UpstreamSpec(new NodeAddress("127.7.8.9"), 5432)));
         for (var doubt : List.of(
                 new SidecarFacts(usual.config(), usual.leader(), true, Optional.empty(), false, Optional.empty()),
                 new SidecarFacts(

@@ -1,16 +1,15 @@
 package io.matriarch.agent.host;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.system.Waiting;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.value.NameList;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.leadership.DurabilityReport;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.value.NameList;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,9 @@
 package io.matriarch.agent.installation;
 
-import io.matriarch.agent.system.Waiting;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.matriarch.agent.system.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,17 +1,16 @@
 package io.matriarch.agent.job;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.postgres.JobFixture;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.job.SideJob;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.job.SideJob;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;

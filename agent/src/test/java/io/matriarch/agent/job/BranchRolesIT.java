@@ -1,6 +1,5 @@
 package io.matriarch.agent.job;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.server.LocalServers;
@@ -74,7 +73,8 @@ final class BranchRolesIT {
         }
     }
 
-    private static void followPrivileges(LocalServers.Animal production, LocalServers.Animal branch) throws IOException {
+    private static void followPrivileges(LocalServers.Animal production, LocalServers.Animal branch)
+            throws IOException {
         for (var privileges : BranchPrivileges.values()) {
             try (var from = session(production);
                     var to = session(branch)) {

@@ -1,6 +1,5 @@
 package io.matriarch.agent.login;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;

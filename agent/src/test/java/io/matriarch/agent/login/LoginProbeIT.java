@@ -1,26 +1,25 @@
 package io.matriarch.agent.login;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.access.AccessWatch;
 import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.sql.UnixSocketFactory;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.Processes;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.agent.access.AccessWatch;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.Signal;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.protocol.postgres.RoleSpec;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -205,7 +204,8 @@ class LoginProbeIT {
                 PoolMode.TRANSACTION,
                 List.of(PoolerSpec.PooledDatabase.of(new DatabaseName("shop"))),
                 List.of(new PoolerSpec.PooledUser(APP, Optional.empty(), Optional.empty())));
-        var settings = LocalServers.declared(own.cluster(), own.cluster().port(), List.of(role), List.of(), new TreeMap<>())
+        var settings = LocalServers.declared(
+                        own.cluster(), own.cluster().port(), List.of(role), List.of(), new TreeMap<>())
                 .withRtoAndRpo(RTO, 0)
                 .withPeriphery(SidecarSettings.NONE.withPooler(Optional.of(pooler)));
         return new AgentConfig(

@@ -1,25 +1,24 @@
 package io.matriarch.agent.logs;
 
-
 import static io.matriarch.core.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.matriarch.agent.supervisor.Sentences;
 import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.agent.supervisor.Sentences;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.LogsSpec;
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.logs;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.logs.LogTail.Place;

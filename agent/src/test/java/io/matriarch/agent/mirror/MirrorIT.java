@@ -1,24 +1,23 @@
 package io.matriarch.agent.mirror;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.server.Backrest;
 import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.BackupOptions;
+import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,8 @@ final class MirrorIT {
     private record Member(LocalServers.Animal animal, Backrest backups) {
 
         static Member of(LocalServers herd, int seq) {
-            return new Member(herd.member(seq), new Backrest(herd.member(seq).home(), LocalServers.account(), Ticker.system()));
+            return new Member(
+                    herd.member(seq), new Backrest(herd.member(seq).home(), LocalServers.account(), Ticker.system()));
         }
 
         ArchiveReport look() {
@@ -57,7 +57,12 @@ final class MirrorIT {
         /** Returns after a round of its mirror. */
         List<String> repositories() {
             look();
-            return backups.integrity().orElseThrow().catalog(animal.settings(), false, Optional.empty()).repositories().stream()
+            return backups
+                    .integrity()
+                    .orElseThrow()
+                    .catalog(animal.settings(), false, Optional.empty())
+                    .repositories()
+                    .stream()
                     .map(repository -> repository.name().replaceFirst("-.*", "") + " "
                             + repository.archives().stream()
                                     .mapToInt(archive -> archive.backups().size())

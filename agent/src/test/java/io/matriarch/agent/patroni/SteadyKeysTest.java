@@ -1,6 +1,5 @@
 package io.matriarch.agent.patroni;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;

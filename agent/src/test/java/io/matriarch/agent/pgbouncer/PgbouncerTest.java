@@ -1,32 +1,31 @@
 package io.matriarch.agent.pgbouncer;
 
-import io.matriarch.agent.sidecar.Sidecar;
-import io.matriarch.agent.sidecar.SidecarFacts;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.matriarch.agent.catalog.PasswordLookup;
 import io.matriarch.agent.config.PoolerVersion;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.agent.sidecar.Sidecar;
+import io.matriarch.agent.sidecar.SidecarFacts;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.member.TlsConfig;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.member.TlsConfig;
 import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessRule.Line;
 import io.matriarch.protocol.postgres.AccessRule.Scope;
 import io.matriarch.protocol.postgres.AccessSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +155,8 @@ class PgbouncerTest {
         var config = config(Optional.empty())
                 .with(new TlsConfig(certificate, "roots", TlsConfig.Mode.REQUIRED, new TreeMap<>(), List.of()));
 
-        assertThat(TestSidecars.poolers(new SidecarFacts(config, Optional.of(OTHER), false, Optional.empty(), false, Optional.empty())))
+        assertThat(TestSidecars.poolers(
+                        new SidecarFacts(config, Optional.of(OTHER), false, Optional.empty(), false, Optional.empty())))
                 .extracting(pooler -> line(pooler, "pgbouncer.ini", "client_tls_ca_file"))
                 .containsExactly("client_tls_ca_file = root.crt", "client_tls_ca_file = root.crt");
     }

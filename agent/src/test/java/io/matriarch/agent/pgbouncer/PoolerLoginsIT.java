@@ -1,34 +1,33 @@
 package io.matriarch.agent.pgbouncer;
 
+import static io.matriarch.core.testing.Eventually.asserting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.catalog.PasswordLookupFunction;
+import io.matriarch.agent.postgres.PooledServer;
 import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.sidecar.SidecarFacts;
 import io.matriarch.agent.supervisor.HeldPassword;
 import io.matriarch.agent.supervisor.LosableHost;
 import io.matriarch.agent.supervisor.SidecarSupervisor;
-
-import static io.matriarch.core.testing.Eventually.asserting;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.postgres.PooledServer;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.catalog.PasswordLookupFunction;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

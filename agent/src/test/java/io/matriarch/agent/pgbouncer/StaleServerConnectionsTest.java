@@ -1,6 +1,5 @@
 package io.matriarch.agent.pgbouncer;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;

@@ -1,32 +1,31 @@
 package io.matriarch.agent.pgbouncer;
 
-import io.matriarch.agent.rest.FakeInquiry;
-import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.agent.sidecar.SidecarFacts;
-import io.matriarch.agent.supervisor.SidecarSupervisor;
-
 import static io.matriarch.core.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.rest.FakeInquiry;
+import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rules.NoHttps;
+import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.sidecar.PrimaryChange;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.supervisor.SidecarSupervisor;
 import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.rest.RestServer;
-import io.matriarch.agent.sidecar.PrimaryChange;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -70,9 +69,17 @@ final class SuccessorPoolerIT {
 
         Host(LocalServers.Animal member) {
             this.member = member;
-            keeper = new SidecarSupervisor(TestSidecars.home(member.home().directory()), LocalServers.account(), WAITING, new Conditions());
+            keeper = new SidecarSupervisor(
+                    TestSidecars.home(member.home().directory()), LocalServers.account(), WAITING, new Conditions());
             try {
-                rest = RestServer.start(new InetSocketAddress(InetAddress.ofLiteral(address()), member.settings().cluster().restPort()), NoHttps.configured(), Optional::empty, new FakeInquiry(), Ticker.system())
+                rest = RestServer.start(
+                                new InetSocketAddress(
+                                        InetAddress.ofLiteral(address()),
+                                        member.settings().cluster().restPort()),
+                                NoHttps.configured(),
+                                Optional::empty,
+                                new FakeInquiry(),
+                                Ticker.system())
                         .confirming(keeper::takesClientsIn);
             } catch (IOException taken) {
                 throw new UncheckedIOException(taken);
@@ -163,8 +170,10 @@ final class SuccessorPoolerIT {
 
         void close() {
             keeper.close();
-            var last = new SidecarSupervisor(TestSidecars.home(member.home().directory()), LocalServers.account(), WAITING, new Conditions());
-            last.consider(new SidecarFacts(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
+            var last = new SidecarSupervisor(
+                    TestSidecars.home(member.home().directory()), LocalServers.account(), WAITING, new Conditions());
+            last.consider(
+                    new SidecarFacts(config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
             last.close();
             rest.close();
         }

@@ -1,12 +1,11 @@
 package io.matriarch.agent.pgbouncer;
 
+import io.matriarch.agent.access.HostAccess;
+import io.matriarch.agent.config.PoolerVersion;
 import io.matriarch.agent.haproxy.Haproxy;
+import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
-import io.matriarch.agent.access.HostAccess;
-import io.matriarch.agent.postgres.PostgresServer.Home;
-import io.matriarch.agent.config.PoolerVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

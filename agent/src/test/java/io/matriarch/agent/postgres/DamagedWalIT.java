@@ -1,22 +1,21 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.wal.Quarantine;
-import io.matriarch.agent.wal.WalEnd;
-
 import static io.matriarch.agent.server.LocalServers.assertDone;
 import static io.matriarch.agent.server.LocalServers.awaitState;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.wal.Quarantine;
+import io.matriarch.agent.wal.WalEnd;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.RecordedHistory;
-import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -85,7 +84,8 @@ class DamagedWalIT {
 
     private static Lsn detachWithAllWal(LocalServers herd, int seq) {
         var wanted = end(herd.member(1));
-        Eventually.asserting(LocalServers.LIMIT, () -> assertThat(end(herd.member(seq))).isGreaterThanOrEqualTo(wanted));
+        Eventually.asserting(
+                LocalServers.LIMIT, () -> assertThat(end(herd.member(seq))).isGreaterThanOrEqualTo(wanted));
         assertDone(herd.member(seq).server().detach());
         return end(herd.member(seq));
     }
@@ -119,7 +119,8 @@ class DamagedWalIT {
         return ((WalStorage.Check.Damaged) check).damage().cause();
     }
 
-    private static DiscardedWal discarded(LocalServers.Animal member, LocalServers.Animal primary, int timeline, Lsn reliedOn) {
+    private static DiscardedWal discarded(
+            LocalServers.Animal member, LocalServers.Animal primary, int timeline, Lsn reliedOn) {
         var nothing = DiscardableWal.nothing(
                 ((PostgresServer.DataDirectory.Present) member.server().inspect()).system());
         var givenUp = timeline == 1 ? nothing : nothing.withTail(new Timeline(timeline - 1), reliedOn);
@@ -128,7 +129,12 @@ class DamagedWalIT {
                         .assess(
                                 primary.asUpstream(),
                                 new DiscardRule.Grounds(
-                                        Optional.of(new RecordedHistory(new Timeline(timeline), Optional.empty(), Optional.empty(), Optional.of(givenUp), Optional.empty())),
+                                        Optional.of(new RecordedHistory(
+                                                new Timeline(timeline),
+                                                Optional.empty(),
+                                                Optional.empty(),
+                                                Optional.of(givenUp),
+                                                Optional.empty())),
                                         Optional.empty(),
                                         false)))
                 .wal()
@@ -285,7 +291,8 @@ class DamagedWalIT {
             assertDone(next.server().promote(LocalServers.LIMIT));
             assertThat(old.storage().verify(members)).isEqualTo(new WalStorage.Check.Intact());
 
-            var givenUp = DiscardableWal.nothing(next.report().system().orElseThrow()).withTail(new Timeline(1), fork);
+            var givenUp =
+                    DiscardableWal.nothing(next.report().system().orElseThrow()).withTail(new Timeline(1), fork);
             assertDone(next.server().storage().publish(new Timeline(2), givenUp));
 
             Eventually.asserting(

@@ -1,14 +1,13 @@
 package io.matriarch.agent.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.server.LocalServers;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.core.testing.Eventually;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.Epoch;
@@ -8,10 +7,10 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.DiscardedWal;
-import io.matriarch.protocol.wal.RecordedHistory;
 import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.LastLeader;
+import io.matriarch.protocol.wal.RecordedHistory;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -157,16 +156,27 @@ class DiscardRuleTest {
                 SYSTEM, TimelineHistory.parse(new Timeline(timeline), history), Lsn.parse("0/" + end), standby);
     }
 
-    private Verdict inCluster(TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, DiscardableWal givenUp) {
+    private Verdict inCluster(
+            TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, DiscardableWal givenUp) {
         return verdict(
-                ours, theirs, Optional.of(new RecordedHistory(theirs.history().current(), Optional.empty(), Optional.empty(), Optional.of(givenUp), Optional.empty())));
+                ours,
+                theirs,
+                Optional.of(new RecordedHistory(
+                        theirs.history().current(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(givenUp),
+                        Optional.empty())));
     }
 
     private Verdict inStandbyCluster(TimelineCompatibility.WalHistory ours) {
         return verdict(ours, SUCCESSOR, Optional.of(RecordedHistory.ofStandbyCluster(Optional.of(NOTHING))));
     }
 
-    private Verdict verdict(TimelineCompatibility.WalHistory ours, TimelineCompatibility.WalHistory theirs, Optional<RecordedHistory> history) {
+    private Verdict verdict(
+            TimelineCompatibility.WalHistory ours,
+            TimelineCompatibility.WalHistory theirs,
+            Optional<RecordedHistory> history) {
         var facts = new DiscardRule.Facts() {
             @Override
             public Optional<Lsn> recordEnd(Lsn start) {

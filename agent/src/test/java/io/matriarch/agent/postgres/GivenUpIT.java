@@ -1,17 +1,16 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static io.matriarch.agent.server.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.RecordedHistory;
-import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;

@@ -1,15 +1,14 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

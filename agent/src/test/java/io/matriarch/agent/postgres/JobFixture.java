@@ -1,30 +1,29 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.Backrest;
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.server.Backrest;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.BundleSpec;
+import io.matriarch.protocol.backup.DrillSpec;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.JobStatus;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.backup.BundleSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

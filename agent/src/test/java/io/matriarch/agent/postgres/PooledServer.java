@@ -1,7 +1,6 @@
 package io.matriarch.agent.postgres;
 
 import io.matriarch.agent.server.LocalServers;
-
 import java.net.InetSocketAddress;
 
 /** One real server for the tests of other packages. */

@@ -1,20 +1,19 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.system.FencingIT;
-import io.matriarch.agent.system.Waiting;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.system.FencingIT;
 import io.matriarch.agent.system.ServerProcesses;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.leadership.StandbySet;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
@@ -65,7 +64,8 @@ class QuorumIT {
             assertThat(holdsCommit(herd, 1)).isTrue();
             assertThat(herd.member(2).report().position()).isEqualTo(position);
             // Also when it is told anew of its settings, as by an apply.
-            LocalServers.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
+            LocalServers.assertDone(
+                    herd.member(2).server().reconfigure(herd.member(2).settings()));
             assertThat(holdsCommit(herd, 1)).isTrue();
             assertThat(receivers(herd, 2)).isEqualTo("0");
         }
@@ -93,7 +93,10 @@ class QuorumIT {
             LocalServers.assertDone(herd.member(3).server().detach());
 
             var epoch = new Epoch(2);
-            assertThat(herd.member(2).server().setSynchronousStandbys(epoch, set(herd, 3), false).barrier())
+            assertThat(herd.member(2)
+                            .server()
+                            .setSynchronousStandbys(epoch, set(herd, 3), false)
+                            .barrier())
                     .as("it is no primary yet")
                     .isEmpty();
             LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
@@ -110,12 +113,15 @@ class QuorumIT {
     void aStandbyThatWaitedForNobodyIsNotReadyUntilItsCheckpointerKnows() throws Exception {
         try (var herd = following(2, FIRST)) {
             var standby = herd.member(2).server();
-            LocalServers.assertDone(standby.setSynchronousStandbys(FIRST, StandbySet.NONE, false).outcome());
+            LocalServers.assertDone(standby.setSynchronousStandbys(FIRST, StandbySet.NONE, false)
+                    .outcome());
             herd.member(2).execute("CHECKPOINT");
             var checkpointer = checkpointer(herd, 2);
             FencingIT.signal(checkpointer, "STOP");
-            var late = standby.setSynchronousStandbys(new Epoch(2), set(herd, 1), false).outcome();
-            var stillLate = standby.setSynchronousStandbys(new Epoch(2), set(herd, 1), false).outcome();
+            var late = standby.setSynchronousStandbys(new Epoch(2), set(herd, 1), false)
+                    .outcome();
+            var stillLate = standby.setSynchronousStandbys(new Epoch(2), set(herd, 1), false)
+                    .outcome();
             FencingIT.signal(checkpointer, "CONT");
 
             assertThat(List.of(late, stillLate)).hasOnlyElementsOfType(Outcome.TimedOut.class);
@@ -135,7 +141,8 @@ class QuorumIT {
                             herd.member(1).settings().address(),
                             herd.member(1).settings().cluster().port())));
             count(herd, 2, FIRST, false, 1);
-            LocalServers.assertDone(herd.member(2).server().reconfigure(herd.member(2).settings()));
+            LocalServers.assertDone(
+                    herd.member(2).server().reconfigure(herd.member(2).settings()));
             var checkpointer = checkpointer(herd, 2);
             FencingIT.signal(checkpointer, "STOP");
             try {
@@ -216,7 +223,8 @@ class QuorumIT {
             Eventually.asserting(
                     LocalServers.LIMIT, () -> assertThat(acknowledges(herd, 1)).isTrue());
 
-            LocalServers.assertDone(standby.setSynchronousStandbys(new Epoch(2), StandbySet.NONE, false).outcome());
+            LocalServers.assertDone(standby.setSynchronousStandbys(new Epoch(2), StandbySet.NONE, false)
+                    .outcome());
             LocalServers.assertDone(standby.promote(Duration.ofSeconds(10)));
             assertThat(acknowledges(herd, 2)).isTrue();
         }
@@ -242,10 +250,12 @@ class QuorumIT {
                             "ALTER SYSTEM SET synchronous_commit = 'off'",
                             "ALTER SYSTEM SET work_mem = '5MB'",
                             "SELECT pg_reload_conf()");
-            Eventually.asserting(LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEmpty());
+            Eventually.asserting(
+                    LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEmpty());
 
             herd.member(1).report();
-            Eventually.asserting(LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
+            Eventually.asserting(
+                    LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
             assertThat(herd.member(1).home().data().resolve("postgresql.auto.conf"))
                     .content()
                     .doesNotContain("synchronous_");
@@ -263,7 +273,8 @@ class QuorumIT {
             assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")");
             LocalServers.assertDone(server.stop(Duration.ofSeconds(10)));
             LocalServers.assertDone(server.startPrimary());
-            Eventually.asserting(LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
+            Eventually.asserting(
+                    LocalServers.LIMIT, () -> assertThat(waitsFor(herd, 1)).isEqualTo("ANY 1 (\"pg-herd-2@1\")"));
             server.close();
         }
     }
@@ -435,7 +446,8 @@ class QuorumIT {
         return StandbySet.of(ids);
     }
 
-    private static PostgresServer.Counted count(LocalServers herd, int seq, Epoch epoch, boolean first, int... standbys) {
+    private static PostgresServer.Counted count(
+            LocalServers herd, int seq, Epoch epoch, boolean first, int... standbys) {
         var counted = herd.member(seq).server().setSynchronousStandbys(epoch, set(herd, standbys), first);
         LocalServers.assertDone(counted.outcome());
         return counted;

@@ -1,23 +1,22 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.wal.HistoryFiles;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.server.Backrest;
 import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.id.Timeline;
+import io.matriarch.agent.wal.HistoryFiles;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
@@ -34,7 +33,10 @@ class SkippedTimelineIT {
         LocalServers.account().own(repository);
         var shared = Optional.of(new BackupSpec(Optional.of(repository.toString()), 2, false));
         try (var herd = LocalServers.of(
-                4, "", ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(shared)), new TreeMap<>())) {
+                4,
+                "",
+                ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(shared)),
+                new TreeMap<>())) {
             herd.bootstrap(1);
             var first = herd.member(1);
             var unheard = herd.member(2);
@@ -99,7 +101,8 @@ class SkippedTimelineIT {
             var histories = new HistoryFiles(candidate.home().data(), new ServerFiles(LocalServers.account()));
             histories.skipTo(new Timeline(4), TimelineHistory.first());
             LocalServers.assertDone(candidate.server().kill());
-            LocalServers.assertDone(candidate.server().startStandby(herd.member(1).asUpstream()));
+            LocalServers.assertDone(
+                    candidate.server().startStandby(herd.member(1).asUpstream()));
             herd.awaitStreaming(3, 1);
 
             histories.skipTo(new Timeline(4), TimelineHistory.first());

@@ -1,7 +1,5 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,14 +7,15 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.Signal;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -95,7 +94,8 @@ class StreamingIT {
             LocalServers.assertDone(herd.member(2).server().checkpoint());
             assertThat(herd.member(3).server().compareWith(herd.member(2).asUpstream()))
                     .isEqualTo(new Fit.CanStream());
-            LocalServers.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(3).server().follow(herd.member(2).asUpstream()));
             herd.awaitStreaming(3, 2);
             assertThat(herd.member(3).query("SELECT count(*) FROM t")).isEqualTo("2");
 
@@ -114,7 +114,8 @@ class StreamingIT {
             var last = herd.member(2).asUpstream().asPrimary();
             LocalServers.assertDone(herd.member(3).server().follow(last));
             Eventually.asserting(
-                    LocalServers.LIMIT, () -> assertThat(herd.member(3).log()).contains("server is in hot standby mode"));
+                    LocalServers.LIMIT,
+                    () -> assertThat(herd.member(3).log()).contains("server is in hot standby mode"));
             // Each try logs in before it learns that, and has a sender for a moment.
             assertThat(herd.member(2).query("SELECT count(*) FROM pg_stat_replication WHERE state <> 'startup'"))
                     .isEqualTo("0");
@@ -172,7 +173,8 @@ class StreamingIT {
 
             assertThat(herd.member(1).server().compareWith(herd.member(2).asUpstream()))
                     .isEqualTo(new Fit.CanStream());
-            LocalServers.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(1).server().startStandby(herd.member(2).asUpstream()));
             herd.awaitStreaming(1, 2);
             assertThat(herd.member(1).query("SELECT count(*) FROM t")).isEqualTo("1001");
         }
@@ -197,8 +199,10 @@ class StreamingIT {
             LocalServers.assertDone(herd.member(2).server().checkpoint());
             herd.member(1).execute("CREATE TABLE diverged ()");
             LocalServers.assertDone(herd.member(1).server().kill());
-            LocalServers.assertDone(herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
-            LocalServers.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(1).server().startStandby(herd.member(2).asUpstream()));
             herd.awaitStreaming(1, 2);
         }
     }
@@ -243,8 +247,10 @@ class StreamingIT {
 
             assertThat(herd.member(1).server().compareWith(herd.member(2).asUpstream()))
                     .isInstanceOf(Fit.Diverged.class);
-            LocalServers.assertDone(herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
-            LocalServers.assertDone(herd.member(1).server().startStandby(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(1).server().rewindTo(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(1).server().startStandby(herd.member(2).asUpstream()));
             herd.awaitStreaming(1, 2);
 
             assertThat(herd.member(1).query("SELECT string_agg(a, ',') FROM t")).isEqualTo("the-new-leader");
@@ -371,7 +377,8 @@ class StreamingIT {
         try (var herd = LocalServers.of(2)) {
             herd.bootstrap(1);
             var seen = new CopyOnWriteArrayList<PostgresServer.Progress>();
-            LocalServers.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), seen::add));
+            LocalServers.assertDone(
+                    herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), seen::add));
             assertThat(seen).isNotEmpty();
             assertThat(seen.getLast().totalBytes().orElseThrow()).isGreaterThan(1_000_000L);
         }
@@ -457,7 +464,8 @@ class StreamingIT {
                     .isInstanceOf(Fit.WalRemoved.class);
             assertThat(slot(herd)).isEqualTo("lost");
 
-            LocalServers.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
+            LocalServers.assertDone(
+                    herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
             assertThat(slot(herd)).isEqualTo("reserved");
         }
     }

@@ -1,12 +1,11 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.system.ShutdownIT;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.system.ShutdownIT;
 import io.matriarch.core.testing.Eventually;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -37,10 +36,11 @@ class SwitchoverDemotionIT {
             var clients = IntStream.range(0, CLIENTS)
                     .mapToObj(client -> Thread.ofVirtual().start(() -> write(old, client, acknowledged, over::get)))
                     .toList();
-            Eventually.asserting(LocalServers.LIMIT, () -> assertThat(acknowledged).hasSizeGreaterThan(1_000));
+            Eventually.asserting(
+                    LocalServers.LIMIT, () -> assertThat(acknowledged).hasSizeGreaterThan(1_000));
 
-            LocalServers.assertDone(
-                    old.server().stop(LocalServers.LIMIT, Optional.of(next.settings().instance())));
+            LocalServers.assertDone(old.server()
+                    .stop(LocalServers.LIMIT, Optional.of(next.settings().instance())));
             over.set(true);
             for (var client : clients) {
                 client.join();
@@ -87,7 +87,9 @@ class SwitchoverDemotionIT {
             var old = herd.member(1);
             LocalServers.assertDone(herd.member(2).server().stop(LocalServers.LIMIT));
             LocalServers.assertDone(old.server()
-                    .stop(LocalServers.LIMIT, Optional.of(herd.member(2).settings().instance())));
+                    .stop(
+                            LocalServers.LIMIT,
+                            Optional.of(herd.member(2).settings().instance())));
             assertThat(isCleanlyShutDown(old)).isTrue();
         }
     }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
@@ -22,7 +21,8 @@ class TimelineCompatibilityTest {
     @Test
     void aheadOfItsLeaderOnTheSameTimelineIsNothingForARewind() {
         assertThat(TimelineCompatibility.of(past(300), past(200))).isEqualTo(new Fit.OtherFork(lsn(0), lsn(300)));
-        assertThat(TimelineCompatibility.of(past(300, 100), past(200, 100))).isEqualTo(new Fit.OtherFork(lsn(100), lsn(300)));
+        assertThat(TimelineCompatibility.of(past(300, 100), past(200, 100)))
+                .isEqualTo(new Fit.OtherFork(lsn(100), lsn(300)));
     }
 
     @Test
@@ -39,14 +39,17 @@ class TimelineCompatibilityTest {
     @Test
     void severalPromotionsBehindCanStream() {
         assertThat(TimelineCompatibility.of(past(90), past(500, 100, 200, 300))).isEqualTo(new Fit.CanStream());
-        assertThat(TimelineCompatibility.of(past(150, 100), past(500, 100, 200, 300))).isEqualTo(new Fit.CanStream());
+        assertThat(TimelineCompatibility.of(past(150, 100), past(500, 100, 200, 300)))
+                .isEqualTo(new Fit.CanStream());
     }
 
     @Test
     void anOtherForkOfTheSameNumberIsNothingForARewind() {
         // Both were promoted from timeline 1 to 2, at different positions.
-        assertThat(TimelineCompatibility.of(past(150, 120), past(200, 100))).isEqualTo(new Fit.OtherFork(lsn(100), lsn(150)));
-        assertThat(TimelineCompatibility.of(past(150, 80), past(200, 100))).isEqualTo(new Fit.OtherFork(lsn(80), lsn(150)));
+        assertThat(TimelineCompatibility.of(past(150, 120), past(200, 100)))
+                .isEqualTo(new Fit.OtherFork(lsn(100), lsn(150)));
+        assertThat(TimelineCompatibility.of(past(150, 80), past(200, 100)))
+                .isEqualTo(new Fit.OtherFork(lsn(80), lsn(150)));
     }
 
     @Test
@@ -75,10 +78,13 @@ class TimelineCompatibilityTest {
 
     @Test
     void aStandbyThatHasLessMayStillGetTheRest() {
-        assertThat(TimelineCompatibility.of(past(200), receiving(past(150)))).isEqualTo(new Fit.Ahead(lsn(150), lsn(200)));
-        assertThat(TimelineCompatibility.of(past(250, 100), receiving(past(100)))).isEqualTo(new Fit.Ahead(lsn(100), lsn(250)));
+        assertThat(TimelineCompatibility.of(past(200), receiving(past(150))))
+                .isEqualTo(new Fit.Ahead(lsn(150), lsn(200)));
+        assertThat(TimelineCompatibility.of(past(250, 100), receiving(past(100))))
+                .isEqualTo(new Fit.Ahead(lsn(100), lsn(250)));
         assertThat(TimelineCompatibility.of(past(150), receiving(past(200)))).isEqualTo(new Fit.CanStream());
-        assertThat(TimelineCompatibility.of(past(150, 100), receiving(past(200)))).isEqualTo(new Fit.Diverged(lsn(100), lsn(150)));
+        assertThat(TimelineCompatibility.of(past(150, 100), receiving(past(200))))
+                .isEqualTo(new Fit.Diverged(lsn(100), lsn(150)));
     }
 
     private static TimelineCompatibility.WalHistory receiving(TimelineCompatibility.WalHistory standby) {
@@ -88,7 +94,8 @@ class TimelineCompatibilityTest {
     @Test
     void anotherSystemIsForeignWhateverItsWal() {
         var other = new SystemIdentifier("8");
-        assertThat(TimelineCompatibility.of(past(100), new TimelineCompatibility.WalHistory(other, TimelineHistory.first(), lsn(100))))
+        assertThat(TimelineCompatibility.of(
+                        past(100), new TimelineCompatibility.WalHistory(other, TimelineHistory.first(), lsn(100))))
                 .isEqualTo(new Fit.Foreign(other));
     }
 

@@ -1,17 +1,16 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.system.Waiting;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.drain.DrainWorker;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.drain.DrainOrder;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.AgentConfig;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static io.matriarch.agent.postgres.UpgradingServers.TO;
 import static io.matriarch.agent.postgres.UpgradingServers.bin;
 import static io.matriarch.agent.postgres.UpgradingServers.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.Signal;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,24 +1,23 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static io.matriarch.agent.server.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.agent.directory.ControlBytes;
 import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

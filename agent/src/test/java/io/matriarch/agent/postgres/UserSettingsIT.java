@@ -1,13 +1,12 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postmaster.ServerLog;
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.postmaster.ServerLog;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -1,21 +1,20 @@
 package io.matriarch.agent.postgres;
 
-import io.matriarch.agent.postmaster.Programs;
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.matriarch.agent.server.LocalServers.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.server.LocalServers.Animal;
 import io.matriarch.agent.slot.SlotCopies;
 import io.matriarch.agent.slot.SlotLedger;
+import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,7 +152,9 @@ class UserSlotsIT {
             try (var upgraded = herd.member(2).afterAgentRestart()) {
                 Eventually.asserting(
                         LocalServers.LIMIT,
-                        () -> assertThat(upgraded.observe(LocalServers.LOOK).userSlots().sentences())
+                        () -> assertThat(upgraded.observe(LocalServers.LOOK)
+                                        .userSlots()
+                                        .sentences())
                                 .singleElement()
                                 .asString()
                                 .contains(SlotReport.NOT_READY, "at the next restart"));
@@ -210,7 +211,8 @@ class UserSlotsIT {
                 "upstream",
                 source.settings().address(),
                 source.settings().cluster().port());
-        var ledger = new SlotLedger(standby.home().directory().resolve("slots"), new ServerFiles(LocalServers.account()));
+        var ledger =
+                new SlotLedger(standby.home().directory().resolve("slots"), new ServerFiles(LocalServers.account()));
         try (var copies = new SlotCopies(standby.home(), standby.settings(), upstream, ledger, Ticker.system())) {
             assertThat(copies.round(true)).isPresent();
         }
@@ -286,8 +288,8 @@ class UserSlotsIT {
             LocalServers.assertDone(next.server().detach());
             diverge(old);
         } else {
-            LocalServers.assertDone(
-                    old.server().stop(LocalServers.LIMIT, Optional.of(next.settings().instance())));
+            LocalServers.assertDone(old.server()
+                    .stop(LocalServers.LIMIT, Optional.of(next.settings().instance())));
         }
         LocalServers.assertDone(next.server().promote(LocalServers.LIMIT));
         LocalServers.assertDone(next.server().converge());

@@ -1,11 +1,10 @@
 package io.matriarch.agent.postmaster;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.postgres.ServerVersion;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.postgres.ServerVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

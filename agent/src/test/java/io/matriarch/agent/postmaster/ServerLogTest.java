@@ -1,6 +1,5 @@
 package io.matriarch.agent.postmaster;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

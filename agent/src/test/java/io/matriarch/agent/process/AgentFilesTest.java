@@ -1,13 +1,12 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.PersistedState;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.PersistedState;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

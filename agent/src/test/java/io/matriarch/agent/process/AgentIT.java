@@ -1,28 +1,27 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentProcesses;
-import io.matriarch.agent.state.AgentWorld;
-
 import static io.matriarch.agent.state.AgentProcesses.EXPIRING;
 import static io.matriarch.agent.state.AgentProcesses.LASTING;
 import static io.matriarch.agent.state.AgentProcesses.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.state.AgentProcesses;
 import io.matriarch.agent.state.AgentProcesses.Agent;
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.agent.system.Processes;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.RecordedHistory;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.protocol.wal.RecordedHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +90,12 @@ class AgentIT {
                         config.settings().port(),
                         ready,
                         Optional.of(system))
-                .withHistory(Optional.of(new RecordedHistory(new Timeline(1), Optional.empty(), Optional.empty(), Optional.of(DiscardableWal.everything(system)), Optional.empty())));
+                .withHistory(Optional.of(new RecordedHistory(
+                        new Timeline(1),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(DiscardableWal.everything(system)),
+                        Optional.empty())));
     }
 
     private static SystemIdentifier system(Agent agent) throws InterruptedException {
@@ -375,14 +379,17 @@ class AgentIT {
         one.channel()
                 .awaitReport(
                         LIMIT,
-                        report -> report.appeal().filter(FailsafeRequest::withdrawn).isPresent());
+                        report -> report.appeal()
+                                .filter(FailsafeRequest::withdrawn)
+                                .isPresent());
         assertThat(etcd.ctl("get", "/pg/pg-agents/leader", "--print-value-only"))
                 .isEqualTo("pg-agents-1");
         assertThat(one.postmaster()).isEqualTo(postmaster);
     }
 
     /** Carries the next question to the others, and their answers back. */
-    private static FailsafeRequest promised(Agent leader, List<Agent> others, Optional<FailsafeRequest> before) throws Exception {
+    private static FailsafeRequest promised(Agent leader, List<Agent> others, Optional<FailsafeRequest> before)
+            throws Exception {
         var next = leader.channel()
                 .awaitReport(
                         LIMIT,

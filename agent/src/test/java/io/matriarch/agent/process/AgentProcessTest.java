@@ -1,47 +1,46 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.rules.FakeLease;
-import io.matriarch.agent.rules.FakeWatchdog;
-import io.matriarch.agent.rules.TestChannel;
-import io.matriarch.agent.state.AgentWorld;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.identity.IdentityGuard;
-import io.matriarch.agent.runtime.Failures;
-import io.matriarch.agent.logs.LogShipper;
-import io.matriarch.agent.postgres.Backups;
+import io.matriarch.agent.exporter.PoolerExporter;
 import io.matriarch.agent.extension.ExtensionInstaller;
-import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.identity.IdentityGuard;
+import io.matriarch.agent.logs.LogShipper;
+import io.matriarch.agent.pgbouncer.TestSidecars;
+import io.matriarch.agent.postgres.Backups;
+import io.matriarch.agent.postgres.IntegrityWork;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.postgres.IntegrityWork;
-import io.matriarch.agent.vip.VirtualIpKeeper;
-import io.matriarch.agent.exporter.PoolerExporter;
-import io.matriarch.agent.supervisor.SidecarSupervisor;
-import io.matriarch.agent.pgbouncer.TestSidecars;
+import io.matriarch.agent.rules.FakeLease;
+import io.matriarch.agent.rules.FakeWatchdog;
+import io.matriarch.agent.rules.TestChannel;
 import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.etcd.vip.EtcdVirtualIpKey;
+import io.matriarch.agent.runtime.Failures;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.supervisor.SidecarSupervisor;
+import io.matriarch.agent.system.OsAccount;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.agent.vip.VirtualIpKeeper;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdAdmission;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.etcd.vip.EtcdVirtualIpKey;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.etcd.LeaseTimings;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +141,11 @@ class AgentProcessTest {
         var conditions = new Conditions();
         try (var failures = new Failures(conditions.of(Condition.Code.INTERNAL_ERROR));
                 var files = AgentFiles.open(base, AgentWorld.SELF);
-                var sidecars = new SidecarSupervisor(TestSidecars.home(base), OsAccount.ofThisProcess(), new Waiting(ticker, Pause.real()), conditions);
+                var sidecars = new SidecarSupervisor(
+                        TestSidecars.home(base),
+                        OsAccount.ofThisProcess(),
+                        new Waiting(ticker, Pause.real()),
+                        conditions);
                 var claims = new EtcdVirtualIpKey(
                         List.of("http://127.0.0.1:1"),
                         new EtcdAdmission(EtcdAccess.OPEN),
@@ -164,7 +167,14 @@ class AgentProcessTest {
                     watchdog,
                     new IdentityGuard(base, config(timings), new Waiting(ticker, Pause.real())),
                     new SideFeatures(
-                            sidecars, address, poolers, logs, extensions, space, new Callbacks((_, _) -> {}), conditions),
+                            sidecars,
+                            address,
+                            poolers,
+                            logs,
+                            extensions,
+                            space,
+                            new Callbacks((_, _) -> {}),
+                            conditions),
                     base,
                     "build",
                     ticker,

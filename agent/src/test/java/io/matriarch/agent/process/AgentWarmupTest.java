@@ -1,10 +1,9 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.ServerWork;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.ServerWork;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;

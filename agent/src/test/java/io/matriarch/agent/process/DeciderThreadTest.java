@@ -1,10 +1,9 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.runtime.Failures;
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,20 +1,19 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.supervisor.Sentences;
 import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.supervisor.Sentences;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.EtcdLeaderLease;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

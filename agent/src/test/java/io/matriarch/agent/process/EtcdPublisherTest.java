@@ -1,21 +1,20 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.rules.FakeLease;
-import io.matriarch.agent.state.AgentWorld;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.rules.FakeLease;
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Publication;
+import io.matriarch.protocol.agent.RestReply;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.agent.RestReply;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.Timeline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-
 import static io.matriarch.agent.state.AgentWorld.OTHER;
 import static io.matriarch.agent.state.AgentWorld.SELF;
 import static io.matriarch.agent.state.AgentWorld.follow;
@@ -9,14 +7,15 @@ import static io.matriarch.agent.state.AgentWorld.lead;
 import static io.matriarch.agent.state.AgentWorld.leadCounting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.etcd.LeaseTimings;
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
+import io.matriarch.protocol.report.FailsafeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

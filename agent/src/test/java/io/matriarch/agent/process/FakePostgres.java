@@ -1,23 +1,22 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UpgradeSteps;
 import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;

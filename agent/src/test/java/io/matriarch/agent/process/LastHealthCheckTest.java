@@ -1,9 +1,8 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerState;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.process;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;

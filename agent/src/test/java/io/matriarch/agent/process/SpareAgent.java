@@ -1,12 +1,11 @@
 package io.matriarch.agent.process;
 
-
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.Waiting;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.EtcdLeaderLease;
 import io.matriarch.etcd.runtime.CarrierThreads;
 import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

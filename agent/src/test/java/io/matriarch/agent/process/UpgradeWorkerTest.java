@@ -1,7 +1,5 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.state.AgentWorld;
-
 import static io.matriarch.protocol.upgrade.UpgradeStep.ANALYZE;
 import static io.matriarch.protocol.upgrade.UpgradeStep.LINK;
 import static io.matriarch.protocol.upgrade.UpgradeStep.UNDO;
@@ -9,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.UpgradeSteps;
+import io.matriarch.agent.state.AgentWorld;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;

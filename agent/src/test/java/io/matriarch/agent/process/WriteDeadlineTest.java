@@ -1,11 +1,5 @@
 package io.matriarch.agent.process;
 
-import io.matriarch.agent.rules.StandbyLeadingTest;
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.PersistedState;
-import io.matriarch.agent.state.ServerWork;
-
 import static io.matriarch.agent.state.AgentWorld.OTHER;
 import static io.matriarch.agent.state.AgentWorld.SELF;
 import static io.matriarch.agent.state.AgentWorld.bootstrap;
@@ -18,17 +12,22 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.rules.StandbyLeadingTest;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.FrozenPrimary;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.state.DeadlineWaiver;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.DeadlineWaiver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +68,8 @@ class WriteDeadlineTest {
     private static AgentWorld quorumPrimary() {
         var world = primary();
         world.links = List.of(link(OTHER, 1, 1000));
-        assertThat(world.told(waived(1)).runs(ofSeconds(3)).watchdogDeadline).isEqualTo(new WatchdogDeadline.Disarmed());
+        assertThat(world.told(waived(1)).runs(ofSeconds(3)).watchdogDeadline)
+                .isEqualTo(new WatchdogDeadline.Disarmed());
         return world.forgetsActions();
     }
 
@@ -233,7 +233,8 @@ class WriteDeadlineTest {
 
     @Test
     void theDeadlineStaysWhileTheEmptySetIsInForceOrTheDeciderPermitsNoWaiver() {
-        assertThat(primary().told(waived(1)).runs(ofSeconds(3)).watchdogDeadline).isInstanceOf(WatchdogDeadline.Armed.class);
+        assertThat(primary().told(waived(1)).runs(ofSeconds(3)).watchdogDeadline)
+                .isInstanceOf(WatchdogDeadline.Armed.class);
         assertThat(quorumPrimary().told(leadCounting(1, STANDBY)).settles().watchdogDeadline)
                 .isInstanceOf(WatchdogDeadline.Armed.class);
     }
@@ -358,6 +359,7 @@ class WriteDeadlineTest {
     void aFrozenPrimaryKeepsItsClaimToTheVirtualIpUntilItIsKilled() {
         var world = frozen();
         assertThat(SideFeatures.remainsPrimaryOf(world.state)).contains(new Epoch(1));
-        assertThat(SideFeatures.remainsPrimaryOf(world.runs(ofSeconds(30)).state)).isEmpty();
+        assertThat(SideFeatures.remainsPrimaryOf(world.runs(ofSeconds(30)).state))
+                .isEmpty();
     }
 }

@@ -1,32 +1,31 @@
 package io.matriarch.agent.rest;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.matriarch.agent.rules.NoHttps;
 import io.matriarch.agent.patroni.PatroniKeys;
+import io.matriarch.agent.rules.NoHttps;
 import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.Replay;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.report.PostgresReport.Upstream;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.FrozenPrimary;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.Replay;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.report.PostgresReport.Upstream;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
@@ -345,17 +344,19 @@ public class AnswersTest {
     void aReplicaIsNotReadyWhenItLacksMoreThanAFailoverMayLose() {
         var server = server(ServerState.RUNNING, ServerRole.STANDBY, true);
         var bound = CONFIG.settings().rpoBytes();
-        var close = server.withReplay(Optional.of(new Replay(false, Optional.of(new Lsn(4000 + bound)), Optional.empty())));
+        var close =
+                server.withReplay(Optional.of(new Replay(false, Optional.of(new Lsn(4000 + bound)), Optional.empty())));
         assertThat(status("/readiness", snapshot(close, Optional.empty()))).isEqualTo(200);
-        var far = server.withReplay(Optional.of(new Replay(false, Optional.of(new Lsn(4001 + bound)), Optional.empty())));
+        var far =
+                server.withReplay(Optional.of(new Replay(false, Optional.of(new Lsn(4001 + bound)), Optional.empty())));
         assertThat(status("/readiness", snapshot(far, Optional.empty()))).isEqualTo(503);
     }
 
     @Test
     void saysThatSomebodyHasPausedTheReplay() {
         for (var paused : List.of(true, false)) {
-            var server =
-                    server(ServerState.RUNNING, ServerRole.STANDBY, true).withReplay(Optional.of(new Replay(paused, Optional.empty(), Optional.empty())));
+            var server = server(ServerState.RUNNING, ServerRole.STANDBY, true)
+                    .withReplay(Optional.of(new Replay(paused, Optional.empty(), Optional.empty())));
             var seen = snapshot(server, Optional.empty());
             assertThat(Answers.of("/patroni", new TreeMap<>(), seen, NOBODY, NOW, true)
                             .body())
@@ -602,7 +603,12 @@ public class AnswersTest {
 
     @Test
     void answersOverHttpWithOrWithoutABody() throws Exception {
-        try (var server = RestServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), NoHttps.configured(), () -> Optional.of(leader()), NOBODY, () -> NOW);
+        try (var server = RestServer.start(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        NoHttps.configured(),
+                        () -> Optional.of(leader()),
+                        NOBODY,
+                        () -> NOW);
                 var client = HttpClient.newHttpClient()) {
             var get = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary?lag=1"))
                     .build();

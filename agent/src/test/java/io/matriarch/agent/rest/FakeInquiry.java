@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import io.matriarch.agent.tls.ServedCertificate;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import static io.matriarch.agent.rest.AnswersTest.NOBODY;
 import static io.matriarch.agent.rest.AnswersTest.NOW;
 import static io.matriarch.agent.rest.AnswersTest.leader;
@@ -89,7 +88,12 @@ class HeldCheckTest {
             asked.release();
             return NOW;
         };
-        try (var server = RestServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), NoHttps.configured(), () -> Optional.ofNullable(seen.get()), NOBODY, clock);
+        try (var server = RestServer.start(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        NoHttps.configured(),
+                        () -> Optional.ofNullable(seen.get()),
+                        NOBODY,
+                        clock);
                 var client = HttpClient.newHttpClient()) {
             server.snapshotChanged();
             var check = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/primary"))

@@ -1,7 +1,5 @@
 package io.matriarch.agent.rest;
 
-import io.matriarch.agent.state.MemberProbeResult;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.state.MemberProbeResult;

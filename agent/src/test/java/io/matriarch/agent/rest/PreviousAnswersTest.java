@@ -1,6 +1,5 @@
 package io.matriarch.agent.rest;
 
-
 import static io.matriarch.agent.rest.AnswersTest.server;
 import static io.matriarch.agent.rest.AnswersTest.snapshot;
 import static io.matriarch.protocol.report.PostgresReport.ServerRole.PRIMARY;
@@ -114,7 +113,12 @@ class PreviousAnswersTest {
 
         var unknown = Optional.of(snapshot(server(UNKNOWN, PRIMARY, false), NO_LEASE));
         var seen = new AtomicReference<>(unknown);
-        try (var _ = RestServer.start(new InetSocketAddress(here, address.getPort()), NoHttps.configured(), seen::get, AnswersTest.NOBODY, () -> 0)) {
+        try (var _ = RestServer.start(
+                new InetSocketAddress(here, address.getPort()),
+                NoHttps.configured(),
+                seen::get,
+                AnswersTest.NOBODY,
+                () -> 0)) {
             assertThat(primary(address)).isEqualTo(200);
             seen.set(Optional.of(snapshot(server(STOPPING, PRIMARY, false), NO_LEASE)));
             assertThat(primary(address)).isEqualTo(503);

@@ -1,15 +1,14 @@
 package io.matriarch.agent.rest;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.member.PatroniApi;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.PatroniApi;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

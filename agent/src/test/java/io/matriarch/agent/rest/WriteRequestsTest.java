@@ -1,14 +1,13 @@
 package io.matriarch.agent.rest;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.postgres.ServerVersion;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.spec.PatroniTags;
-import io.matriarch.protocol.postgres.ServerVersion;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,5 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.ServerWork;
-
 import static io.matriarch.agent.state.AgentWorld.bootstrap;
 import static io.matriarch.agent.state.AgentWorld.directory;
 import static io.matriarch.agent.state.AgentWorld.follow;
@@ -14,15 +9,19 @@ import static io.matriarch.agent.state.AgentWorld.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

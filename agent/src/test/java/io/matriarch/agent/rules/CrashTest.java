@@ -1,20 +1,19 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.LeaseCall;
-
 import static io.matriarch.agent.state.AgentWorld.bootstrap;
 import static io.matriarch.agent.state.AgentWorld.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.LeaseCall;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ToAgent.Work;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

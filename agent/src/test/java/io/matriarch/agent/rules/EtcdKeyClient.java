@@ -1,13 +1,12 @@
 package io.matriarch.agent.rules;
 
-
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.lease.EtcdLeaderLease;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,10 @@
 package io.matriarch.agent.rules;
 
-
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdSpace;
 import io.matriarch.etcd.lease.LeaderLease;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;

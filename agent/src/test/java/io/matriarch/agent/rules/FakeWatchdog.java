@@ -1,6 +1,5 @@
 package io.matriarch.agent.rules;
 
-
 import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.watchdog.WatchdogClient;
 import java.util.function.LongConsumer;

@@ -1,11 +1,5 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.PersistedState;
-import io.matriarch.agent.state.ServerWork;
-
 import static io.matriarch.agent.state.AgentWorld.TIMINGS;
 import static io.matriarch.agent.state.AgentWorld.bootstrap;
 import static io.matriarch.agent.state.AgentWorld.directory;
@@ -15,6 +9,11 @@ import static io.matriarch.agent.state.AgentWorld.persisted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -378,7 +377,9 @@ class FencingTest {
 
     @Test
     void nothingThatGivesWritesIsBegunBeforeADeadmanHasAnswered() {
-        var world = new AgentWorld(PersistedState.NONE.accept(lead(1))).runningStandby().attached();
+        var world = new AgentWorld(PersistedState.NONE.accept(lead(1)))
+                .runningStandby()
+                .attached();
         world.deadmanAnswers = false;
         world.runs(Duration.ofSeconds(2));
         assertThat(world.works()).containsExactly("Acquire 1", "Count");

@@ -1,10 +1,5 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.ServerWork;
-
 import static io.matriarch.agent.state.AgentWorld.directory;
 import static io.matriarch.agent.state.AgentWorld.follow;
 import static io.matriarch.agent.state.AgentWorld.lead;
@@ -13,15 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.leadership.SharedWal;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -321,7 +320,10 @@ class FollowingTest {
                 new Epoch(1),
                 counted().postgres().timeline().orElseThrow(),
                 counted().postgres().position().orElseThrow()));
-        assertThat(counted().told(counted(false).withSharedWal(shared)).settles().works())
+        assertThat(counted()
+                        .told(counted(false).withSharedWal(shared))
+                        .settles()
+                        .works())
                 .startsWith("CheckFit");
         assertThat(counted()
                         .told(counted(false).inSwitchover().withSharedWal(shared))

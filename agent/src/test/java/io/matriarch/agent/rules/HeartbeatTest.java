@@ -1,8 +1,5 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.ServerWork;
-
 import static io.matriarch.agent.state.AgentWorld.OTHER;
 import static io.matriarch.agent.state.AgentWorld.follow;
 import static io.matriarch.agent.state.AgentWorld.lead;
@@ -10,10 +7,12 @@ import static io.matriarch.agent.state.AgentWorld.leadCounting;
 import static io.matriarch.agent.state.AgentWorld.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.LeaseAnswer;
-import io.matriarch.agent.state.LeaseCall;
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.state.LeaseAnswer;
+import io.matriarch.agent.state.LeaseCall;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.protocol.id.Epoch;

@@ -1,7 +1,6 @@
 package io.matriarch.agent.rules;
 
 import io.matriarch.agent.state.AgentWorld;
-
 import io.matriarch.agent.tls.Https;
 
 /** For a REST port that serves plain HTTP. */

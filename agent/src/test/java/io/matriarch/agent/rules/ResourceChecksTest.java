@@ -1,6 +1,5 @@
 package io.matriarch.agent.rules;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.report.AgentReport.HealthCondition;
@@ -25,8 +24,10 @@ class ResourceChecksTest {
 
     @Test
     void aDiskIsNearlyFullWhenLittleIsLeftOfItAndInAll() {
-        assertThat(of(50, new Disk(15 * GIB, 200 * GIB), ROOMY, Duration.ZERO)).contains(HealthCondition.DISK_NEARLY_FULL);
-        assertThat(of(50, ROOMY, new Disk(15 * GIB, 200 * GIB), Duration.ZERO)).contains(HealthCondition.DISK_NEARLY_FULL);
+        assertThat(of(50, new Disk(15 * GIB, 200 * GIB), ROOMY, Duration.ZERO))
+                .contains(HealthCondition.DISK_NEARLY_FULL);
+        assertThat(of(50, ROOMY, new Disk(15 * GIB, 200 * GIB), Duration.ZERO))
+                .contains(HealthCondition.DISK_NEARLY_FULL);
         assertThat(of(50, new Disk(15 * GIB, 100 * GIB), ROOMY, Duration.ZERO)).isEmpty();
         assertThat(of(50, new Disk(90 * GIB, 1000 * GIB), ROOMY, Duration.ZERO)).isEmpty();
     }

@@ -1,11 +1,10 @@
 package io.matriarch.agent.rules;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.etcd.EtcdAccess.Identity;
 import io.matriarch.etcd.testing.TestAuthority;
 import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.protocol.etcd.EtcdAccess.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

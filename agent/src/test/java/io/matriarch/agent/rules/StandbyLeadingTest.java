@@ -1,29 +1,28 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.Stall;
-
 import static io.matriarch.agent.state.AgentWorld.directory;
 import static io.matriarch.agent.state.AgentWorld.lead;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.Stall;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.site.PeerServer;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +61,11 @@ public class StandbyLeadingTest {
     @Test
     void countsAsLeaderOfClientsOnlyOnceItIsPromoted() {
         var world = new AgentWorld().attached().told(leadStandbys(1, true)).settles();
-        assertThat(new Availability(world.state).lastPrimaryNanos(Optional.empty(), 7)).isEmpty();
+        assertThat(new Availability(world.state).lastPrimaryNanos(Optional.empty(), 7))
+                .isEmpty();
         world.told(lead(2)).settles();
-        assertThat(new Availability(world.state).lastPrimaryNanos(Optional.empty(), 7)).contains(7L);
+        assertThat(new Availability(world.state).lastPrimaryNanos(Optional.empty(), 7))
+                .contains(7L);
     }
 
     @Test

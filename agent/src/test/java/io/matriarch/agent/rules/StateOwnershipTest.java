@@ -1,6 +1,5 @@
 package io.matriarch.agent.rules;
 
-
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 

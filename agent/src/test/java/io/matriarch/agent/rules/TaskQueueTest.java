@@ -1,19 +1,18 @@
 package io.matriarch.agent.rules;
 
-import io.matriarch.agent.state.AgentWorld;
-import io.matriarch.agent.state.ServerWork;
-
 import static io.matriarch.agent.state.AgentWorld.bootstrap;
 import static io.matriarch.agent.state.AgentWorld.follow;
 import static io.matriarch.agent.state.AgentWorld.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
+import io.matriarch.agent.state.AgentWorld;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent.Work;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.rules;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
@@ -101,7 +100,8 @@ public final class TestChannel implements AutoCloseable {
     }
 
     /** Waits for a report that is as wanted. */
-    public FromAgent.Reported awaitReport(java.time.Duration limit, Predicate<io.matriarch.protocol.report.AgentReport> wanted)
+    public FromAgent.Reported awaitReport(
+            java.time.Duration limit, Predicate<io.matriarch.protocol.report.AgentReport> wanted)
             throws InterruptedException {
         var start = System.nanoTime();
         var last = "none";

@@ -1,9 +1,8 @@
 package io.matriarch.agent.runtime;
 
-import io.matriarch.agent.supervisor.Sentences;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.supervisor.Sentences;
 import io.matriarch.protocol.report.Condition;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.runtime;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;

@@ -1,32 +1,31 @@
 package io.matriarch.agent.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.backup.UnarchivedWal;
 import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.FencingIT;
 import io.matriarch.agent.system.S3Server;
-import io.matriarch.agent.system.ShutdownIT;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.backup.UnarchivedWal;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.agent.system.ShutdownIT;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.ArchiveReport.Backup;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.ResourceHeadroom.Disk;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.ResourceHeadroom.Disk;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.backup.PitrSource;
-import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -170,7 +169,9 @@ class BackrestIT {
                 settings.rolePasswords(),
                 settings.backupSecrets(),
                 settings.baselines(),
-                former, Optional.empty(), Optional.empty());
+                former,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static RestoreSpec to(String restorePoint) {
@@ -285,7 +286,8 @@ class BackrestIT {
             herd.bootstrap(1);
             var leader = herd.member(1);
             var next = herd.member(2);
-            assertThat(backups(leader).inspect(leader.settings(), true).trouble()).isEmpty();
+            assertThat(backups(leader).inspect(leader.settings(), true).trouble())
+                    .isEmpty();
             herd.join(2, 1);
             var archiver = leader.query("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'");
             FencingIT.signal(Long.parseLong(archiver), "STOP");

@@ -1,11 +1,10 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postgres.ServerSettings;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.member.Member;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
@@ -24,12 +23,14 @@ class CascadeIT {
         try (var herd = LocalServers.streaming(3)) {
             for (var seq = 1; seq <= 3; seq++) {
                 var server = herd.member(seq).server();
-                LocalServers.assertDone(server.reconfigure(cascade(herd.member(seq).settings())));
+                LocalServers.assertDone(
+                        server.reconfigure(cascade(herd.member(seq).settings())));
             }
             assertThat(herd.member(1).query(KEEPS)).isEqualTo("t");
 
             LocalServers.assertDone(herd.member(2).server().converge());
-            LocalServers.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(3).server().follow(herd.member(2).asUpstream()));
             herd.awaitStreaming(3, 2);
             LocalServers.assertDone(herd.member(1).server().converge());
             assertThat(herd.member(1).query(KEEPS)).isEqualTo("f");

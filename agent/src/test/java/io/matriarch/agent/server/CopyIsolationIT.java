@@ -1,24 +1,23 @@
 package io.matriarch.agent.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.parameter.AutoConfiguration;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.parameter.AutoConfiguration;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.id.Timeline;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.backup.PitrSource;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -84,7 +83,8 @@ final class CopyIsolationIT {
                         .isEqualTo("f");
 
                 var recovered = copy.settings().cluster().withInterior(copyOf(source, true));
-                LocalServers.assertDone(copy.server().reconfigure(copy.settings().withCluster(recovered)));
+                LocalServers.assertDone(
+                        copy.server().reconfigure(copy.settings().withCluster(recovered)));
                 LocalServers.assertDone(copy.server().stop(LocalServers.LIMIT));
                 LocalServers.assertDone(copy.server().startPrimary());
                 LocalServers.awaitState(copy, ServerState.RUNNING);

@@ -1,13 +1,12 @@
 package io.matriarch.agent.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.DatabaseSpec;
-import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.postgres.TuningSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

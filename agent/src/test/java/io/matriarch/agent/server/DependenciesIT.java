@@ -1,22 +1,21 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postgres.ServerErrors;
-
 import static io.matriarch.agent.server.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;
+import io.matriarch.agent.postgres.ServerErrors;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;

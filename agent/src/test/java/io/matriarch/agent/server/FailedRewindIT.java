@@ -1,13 +1,12 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postmaster.Programs;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,35 +1,34 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.directory.DataLocation;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.system.OsAccount;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.directory.DataLocation;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.BackupSecrets;
+import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.DatabaseSpec;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.postgres.RoleSpec;
-import io.matriarch.etcd.runtime.FreePort;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -174,7 +173,8 @@ public final class LocalServers implements AutoCloseable {
         return of(size, "", ClusterSettings.defaults(), new TreeMap<>());
     }
 
-    public static LocalServers of(int size, String deeper, ClusterSettings declared, SortedMap<RoleName, Secret> passwords) {
+    public static LocalServers of(
+            int size, String deeper, ClusterSettings declared, SortedMap<RoleName, Secret> passwords) {
         return of(size, deeper, declared, passwords, BackupSecrets.NONE);
     }
 
@@ -218,7 +218,9 @@ public final class LocalServers implements AutoCloseable {
                         passwords,
                         backupSecrets,
                         new TreeMap<>(),
-                        Optional.empty(), Optional.empty(), Optional.empty());
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty());
                 var home = Home.below(directory.resolve(deeper), member.instance(), programs);
                 herd.animals.add(new Animal(server(home, own), own, home));
             }

@@ -1,14 +1,13 @@
 package io.matriarch.agent.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.postgres.FixedParameters;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.postgres.FixedParameters;
 import io.matriarch.protocol.spec.ParameterChange;
-import io.matriarch.core.testing.Eventually;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -78,7 +77,8 @@ class ParametersIT {
         var settings = declared(animal, namesAndValues);
         LocalServers.assertDone(animal.server().reconfigure(animal.settings().withCluster(settings)));
         Eventually.asserting(
-                LocalServers.LIMIT, () -> assertThat(said(animal).isOf(settings)).isTrue());
+                LocalServers.LIMIT,
+                () -> assertThat(said(animal).isOf(settings)).isTrue());
         return said(animal);
     }
 

@@ -1,18 +1,17 @@
 package io.matriarch.agent.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -157,8 +156,8 @@ class RejoinIT {
         var repository = Files.createTempDirectory("repository-");
         LocalServers.account().own(repository);
         var shared = new BackupSpec(Optional.of(repository.toString()), 2, false);
-        try (var herd =
-                herd(3, ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(shared))))) {
+        try (var herd = herd(
+                3, ClusterSettings.defaults().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(shared))))) {
             var first = herd.member(1);
             var leader = herd.member(2);
             var standby = herd.member(3);
@@ -182,7 +181,8 @@ class RejoinIT {
             awaitArchived(leader);
             leader.execute("CHECKPOINT");
             assertThat(standby.server().compareWith(leader.asUpstream())).isEqualTo(new Fit.InArchive());
-            LocalServers.assertDone(standby.server().startStandby(leader.asUpstream().after(CatchUp.RESTORE_FROM_ARCHIVE)));
+            LocalServers.assertDone(
+                    standby.server().startStandby(leader.asUpstream().after(CatchUp.RESTORE_FROM_ARCHIVE)));
             herd.awaitStreaming(3, 2);
             assertThat(standby.query("SELECT count(*) FROM t")).isEqualTo("4");
             LocalServers.assertDone(standby.server().converge());
@@ -271,7 +271,8 @@ class RejoinIT {
         primary.execute("CREATE TABLE dirty AS SELECT generate_series(1, 100000)");
         var before = primary.log().length();
         var spread = CompletableFuture.runAsync(() -> primary.execute("SELECT pg_backup_start('spread')"));
-        Eventually.within(LocalServers.LIMIT, () -> primary.log().substring(before).contains("checkpoint starting"));
+        Eventually.within(
+                LocalServers.LIMIT, () -> primary.log().substring(before).contains("checkpoint starting"));
         writeSegments(primary, 3);
         primary.execute("ALTER SYSTEM SET checkpoint_completion_target = 0", "SELECT pg_reload_conf()");
         spread.join();

@@ -1,16 +1,15 @@
 package io.matriarch.agent.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.server.LocalServers.Animal;
-import io.matriarch.agent.system.Signal;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Signal;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.ConsumerFinding;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,7 +122,8 @@ class SlotWatchIT {
         LocalServers.assertDone(next.server().stop(LocalServers.LIMIT, Optional.empty()));
         LocalServers.assertDone(next.server().startStandby(old.asUpstream()));
         Eventually.asserting(
-                LocalServers.LIMIT, () -> assertThat(next.report().userSlots().ready()).containsExactly("feed"));
+                LocalServers.LIMIT,
+                () -> assertThat(next.report().userSlots().ready()).containsExactly("feed"));
         LocalServers.assertDone(old.server().kill());
         LocalServers.assertDone(next.server().promote(LocalServers.LIMIT));
         next.execute("CREATE TABLE t (i int)");

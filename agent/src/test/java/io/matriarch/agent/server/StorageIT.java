@@ -1,24 +1,23 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.directory.DataLocation;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.directory.DataLocation;
+import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.wal.Quarantine;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.OperationId;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

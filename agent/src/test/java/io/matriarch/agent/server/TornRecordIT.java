@@ -1,9 +1,8 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postgres.PostgresServer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.protocol.report.PostgresReport;
 import java.io.IOException;
 import java.nio.file.Files;

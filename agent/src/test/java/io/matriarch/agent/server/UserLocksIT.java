@@ -1,16 +1,15 @@
 package io.matriarch.agent.server;
 
-
 import static io.matriarch.agent.server.LocalServers.assertDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.parameter.PendingParameters;
 import io.matriarch.agent.config.Configuration;
-import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.parameter.PendingParameters;
 import io.matriarch.agent.site.SiteQuery;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.agent.sql.Sql;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +32,9 @@ class UserLocksIT {
             Sql.values(user, "BEGIN; LOCK pg_settings");
 
             assertDone(primary.server().converge());
-            assertDone(
-                    primary.server().setSynchronousStandbys(Epoch.NONE, StandbySet.NONE, false).outcome());
+            assertDone(primary.server()
+                    .setSynchronousStandbys(Epoch.NONE, StandbySet.NONE, false)
+                    .outcome());
             assertDone(primary.server().commit());
             assertThat(primary.report().state()).isEqualTo(ServerState.RUNNING);
             herd.awaitStreaming(2, 1);
@@ -64,8 +64,9 @@ class UserLocksIT {
                 assertThat(SiteQuery.on(session).system())
                         .isEqualTo(report.system().orElseThrow());
             }
-            assertDone(
-                    primary.server().setSynchronousStandbys(Epoch.NONE, StandbySet.NONE, false).outcome());
+            assertDone(primary.server()
+                    .setSynchronousStandbys(Epoch.NONE, StandbySet.NONE, false)
+                    .outcome());
             assertDone(primary.server().commit());
         }
     }
@@ -98,7 +99,9 @@ class UserLocksIT {
             var changes = CompletableFuture.runAsync(() -> {
                 for (var round = 0; round < 20; round++) {
                     var set = round % 2 == 0 ? other : StandbySet.NONE;
-                    assertDone(primary.server().setSynchronousStandbys(Epoch.NONE, set, false).outcome());
+                    assertDone(primary.server()
+                            .setSynchronousStandbys(Epoch.NONE, set, false)
+                            .outcome());
                     assertThat(primary.query("SHOW synchronous_standby_names"))
                             .isEqualTo(Configuration.standbyNamesFor(Epoch.NONE, set));
                     assertThat(primary.server().isAsync()).isTrue();
@@ -108,7 +111,9 @@ class UserLocksIT {
                 assertDone(primary.server().reconfigure(primary.settings()));
             }
             changes.join();
-            assertDone(primary.server().setSynchronousStandbys(new Epoch(1), other, false).outcome());
+            assertDone(primary.server()
+                    .setSynchronousStandbys(new Epoch(1), other, false)
+                    .outcome());
             assertThat(primary.server().isAsync()).isFalse();
         }
     }

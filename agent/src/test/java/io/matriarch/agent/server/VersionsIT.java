@@ -1,12 +1,11 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.system.Processes;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.system.Processes;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,8 @@
 package io.matriarch.agent.sidecar;
 
-import io.matriarch.agent.supervisor.LosableHost;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.supervisor.LosableHost;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

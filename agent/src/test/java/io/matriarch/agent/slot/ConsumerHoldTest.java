@@ -1,17 +1,16 @@
 package io.matriarch.agent.slot;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Map;

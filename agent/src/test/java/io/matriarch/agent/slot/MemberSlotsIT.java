@@ -1,10 +1,9 @@
 package io.matriarch.agent.slot;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.sql.SqlStep;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;

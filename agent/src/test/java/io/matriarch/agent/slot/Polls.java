@@ -1,6 +1,5 @@
 package io.matriarch.agent.slot;
 
-
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;

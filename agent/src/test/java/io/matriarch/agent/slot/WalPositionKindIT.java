@@ -1,12 +1,11 @@
 package io.matriarch.agent.slot;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.id.Lsn;
 import org.junit.jupiter.api.Test;
 
 class WalPositionKindIT {
@@ -33,8 +32,10 @@ class WalPositionKindIT {
 
                     var expected = ends.equals("COMMIT") ? WalPositionKind.COMMITTED : WalPositionKind.UNCOMMITTED;
                     var isPageStart = start.value() % 8_192 == 0;
-                    assertThat(WalPositionKind.at(start, sql)).isEqualTo(isPageStart ? WalPositionKind.COMMITTED : expected);
-                    assertThat(WalPositionKind.at(new Lsn(start.value() + 1), sql)).isEqualTo(WalPositionKind.at(start, sql));
+                    assertThat(WalPositionKind.at(start, sql))
+                            .isEqualTo(isPageStart ? WalPositionKind.COMMITTED : expected);
+                    assertThat(WalPositionKind.at(new Lsn(start.value() + 1), sql))
+                            .isEqualTo(WalPositionKind.at(start, sql));
                     if (start.value() % 8_192 < 8_000) {
                         assertThat(WalPositionKind.at(new Lsn(start.value() + 64), sql))
                                 .isEqualTo(WalPositionKind.INSIDE_A_RECORD);

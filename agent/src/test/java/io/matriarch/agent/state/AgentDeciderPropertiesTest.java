@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Fit;

@@ -3,27 +3,26 @@ package io.matriarch.agent.state;
 import io.matriarch.agent.process.AgentMain;
 import io.matriarch.agent.process.SpareAgent;
 import io.matriarch.agent.rules.TestChannel;
-
-import io.matriarch.agent.watchdog.WatchdogLink;
-import io.matriarch.agent.watchdog.WatchdogProcess;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.Waiting;
+import io.matriarch.agent.watchdog.WatchdogLink;
+import io.matriarch.agent.watchdog.WatchdogProcess;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.etcd.runtime.FreePort;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -57,7 +56,8 @@ public final class AgentProcesses implements AutoCloseable {
             new LeaseTimings(Duration.ofSeconds(14), Duration.ofMillis(700), Duration.ofSeconds(1));
 
     /** For all other tests: the lease ends only when it is released. */
-    public static final LeaseTimings LASTING = new LeaseTimings(Duration.ofDays(1), EXPIRING.renewEvery(), EXPIRING.margin());
+    public static final LeaseTimings LASTING =
+            new LeaseTimings(Duration.ofDays(1), EXPIRING.renewEvery(), EXPIRING.margin());
 
     private static final ClusterName CLUSTER = new ClusterName("pg-agents");
     private static final HttpClient HTTP =

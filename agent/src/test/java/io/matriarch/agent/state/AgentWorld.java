@@ -1,18 +1,18 @@
 package io.matriarch.agent.state;
 
-import io.matriarch.agent.rules.AgentDecider;
-import io.matriarch.agent.rules.AgentState;
-import io.matriarch.agent.rules.Step;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.parameter.StandbyLimits;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.WalStorage;
-import io.matriarch.agent.parameter.StandbyLimits;
+import io.matriarch.agent.rules.AgentDecider;
+import io.matriarch.agent.rules.AgentState;
+import io.matriarch.agent.rules.Step;
+import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
@@ -20,24 +20,10 @@ import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Release;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -45,6 +31,19 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -405,7 +404,8 @@ public final class AgentWorld {
                 events.remove();
                 step(
                         event.input() instanceof Input.HeartbeatEnded ended && watchdogDeadline.hasPassed(event.at())
-                                ? new Input.HeartbeatEnded(ended.id(), ended.sentNanos(), new Outcome.TimedOut("frozen"))
+                                ? new Input.HeartbeatEnded(
+                                        ended.id(), ended.sentNanos(), new Outcome.TimedOut("frozen"))
                                 : event.input());
             } else if (step(new Input.Tick()).actions().isEmpty()) {
                 idleWakes++;
@@ -557,7 +557,10 @@ public final class AgentWorld {
                 }
             }
             case Action.CheckRepository(var id, var _, var _) ->
-                after(1, new Input.RepositoryChecked(id, new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
+                after(
+                        1,
+                        new Input.RepositoryChecked(
+                                id, new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
             case Action.Probe probe ->
                 after(1, new Input.Probed(probe.id(), Optional.of(new HostProbe(probe.address(), primaryHost))));
             case Action.FreezeUntil(var until) -> frozenUntil = until;
@@ -614,7 +617,9 @@ public final class AgentWorld {
         var free = hasRoom ? 100L << 30 : 0;
         var wal = Optional.of(new ResourceHeadroom.Disk(free, 200L << 30));
         var server = StandbyLimits.explain(observeServer(), exceeded);
-        return replay.map(one -> server.withReplay(Optional.of(one))).orElse(server).withSupplies(ResourceHeadroom.UNKNOWN.withDisks(Optional.empty(), wal));
+        return replay.map(one -> server.withReplay(Optional.of(one)))
+                .orElse(server)
+                .withSupplies(ResourceHeadroom.UNKNOWN.withDisks(Optional.empty(), wal));
     }
 
     private PostgresReport observeServer() {

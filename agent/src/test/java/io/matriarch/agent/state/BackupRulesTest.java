@@ -1,23 +1,22 @@
 package io.matriarch.agent.state;
 
-
 import static io.matriarch.agent.state.AgentWorld.bootstrap;
 import static io.matriarch.agent.state.AgentWorld.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.protocol.report.AgentReport.Activity;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ToAgent.Work;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport.Activity;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

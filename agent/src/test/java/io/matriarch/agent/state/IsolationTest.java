@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import static io.matriarch.agent.state.AgentWorld.OTHER;
 import static io.matriarch.agent.state.AgentWorld.OTHER_ADDRESS;
 import static io.matriarch.agent.state.AgentWorld.SYSTEM;
@@ -9,19 +8,19 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.WatchdogDeadline;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.FrozenPrimary;
-import io.matriarch.protocol.state.DeadlineWaiver;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.DeadlineWaiver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +126,9 @@ class IsolationTest {
         var deadline = world.watchdogDeadline;
 
         assertThat(world.runs(ofSeconds(2)).isFrozen()).isTrue();
-        assertThat(world.watchdogDeadline).isInstanceOf(WatchdogDeadline.Armed.class).isEqualTo(deadline);
+        assertThat(world.watchdogDeadline)
+                .isInstanceOf(WatchdogDeadline.Armed.class)
+                .isEqualTo(deadline);
     }
 
     @Test
@@ -193,7 +194,8 @@ class IsolationTest {
         world.memberAnswer = SAME_EPOCH;
 
         assertRunsOn(world.runs(ofMillis(600)));
-        assertThat(world.runs(ofMillis(4_500)).watchdogDeadline.hasPassed(world.now)).isTrue();
+        assertThat(world.runs(ofMillis(4_500)).watchdogDeadline.hasPassed(world.now))
+                .isTrue();
     }
 
     @Test

@@ -1,11 +1,10 @@
 package io.matriarch.agent.state;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.report.HostProbe;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import static io.matriarch.agent.state.AgentWorld.OTHER;
 import static io.matriarch.agent.state.AgentWorld.detach;
 import static io.matriarch.agent.state.AgentWorld.directory;
@@ -11,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -278,8 +277,7 @@ class QuorumTest {
 
         world.records = true;
         world.runs(Duration.ofSeconds(5));
-        assertThat(world.state.sync().isApplied(new Epoch(2), StandbySet.NONE))
-                .isTrue();
+        assertThat(world.state.sync().isApplied(new Epoch(2), StandbySet.NONE)).isTrue();
         assertThat(inForce(world)).containsExactly(StandbySet.NONE);
     }
 
@@ -296,8 +294,7 @@ class QuorumTest {
     void waitsForNobodyInALaterEpochForWhichNothingIsOnRecord() {
         var world = settledLeader(ONE).told(AgentWorld.lead(3)).settles();
         assertThat(world.isWritable()).isTrue();
-        assertThat(world.state.sync().isApplied(new Epoch(3), StandbySet.NONE))
-                .isTrue();
+        assertThat(world.state.sync().isApplied(new Epoch(3), StandbySet.NONE)).isTrue();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import static io.matriarch.agent.state.AgentWorld.directory;
 import static io.matriarch.agent.state.AgentWorld.follow;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.postgres.PostgresServer.CatchUp;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport.Replay;
-import io.matriarch.protocol.report.PostgresReport.Startup;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.PostgresReport.Replay;
+import io.matriarch.protocol.report.PostgresReport.Startup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

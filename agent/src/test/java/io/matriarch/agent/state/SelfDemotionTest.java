@@ -1,14 +1,13 @@
 package io.matriarch.agent.state;
 
-
 import static io.matriarch.agent.state.AgentWorld.SELF;
 import static io.matriarch.agent.state.AgentWorld.bootstrap;
 import static io.matriarch.agent.state.AgentWorld.lead;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent.Configure;
 import io.matriarch.protocol.agent.ToAgent.Work;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.state;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

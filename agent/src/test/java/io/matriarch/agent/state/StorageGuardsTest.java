@@ -1,6 +1,5 @@
 package io.matriarch.agent.state;
 
-
 import static io.matriarch.agent.state.AgentWorld.directory;
 import static io.matriarch.agent.state.AgentWorld.follow;
 import static io.matriarch.agent.state.AgentWorld.lead;
@@ -11,18 +10,18 @@ import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.WalStorage;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.Rebuild;
 import io.matriarch.protocol.wal.RecordedHistory;
-import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.wal.WalDamage;
-import io.matriarch.protocol.wal.DiscardableWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -148,8 +147,9 @@ class StorageGuardsTest {
     void aCascadingStandbyIsComparedWithTheLeader() {
         var relay = new Assignment.Relay(InstanceId.parse("pg-test-3"), new NodeAddress("10.0.0.3"));
 
-        var world =
-                diverged(true).told(((Assignment.Follow) follow(2)).streamingFrom(relay)).settles();
+        var world = diverged(true)
+                .told(((Assignment.Follow) follow(2)).streamingFrom(relay))
+                .settles();
 
         assertThat(world.actions)
                 .anyMatch(action -> action instanceof Action.RunWork(var _, ServerWork.AssessDiscard work)
@@ -160,8 +160,12 @@ class StorageGuardsTest {
     void startsNoCopyFromBeforeItsPromotion() {
         var world = new AgentWorld()
                 .stopped(directory(true, false))
-                .told(lead(2).withHistory(
-                                Optional.of(new RecordedHistory(new Timeline(2), Optional.empty(), Optional.empty(), Optional.of(DiscardableWal.nothing(AgentWorld.SYSTEM)), Optional.empty()))))
+                .told(lead(2).withHistory(Optional.of(new RecordedHistory(
+                        new Timeline(2),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(DiscardableWal.nothing(AgentWorld.SYSTEM)),
+                        Optional.empty()))))
                 .runs(Duration.ofSeconds(10));
 
         assertThat(world.works()).isEmpty();

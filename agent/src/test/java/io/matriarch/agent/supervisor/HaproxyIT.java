@@ -1,32 +1,31 @@
 package io.matriarch.agent.supervisor;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.haproxy.HaproxySocket;
 import io.matriarch.agent.haproxy.HaproxyVersion;
 import io.matriarch.agent.pgbouncer.TestSidecars;
 import io.matriarch.agent.sidecar.FormerPrimaryProbe;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.sun.net.httpserver.HttpServer;
 import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
 import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -159,7 +158,10 @@ class HaproxyIT {
         assertThat(HaproxyVersion.installed(new ProgramRunner(OsAccount.ofThisProcess(), directory))
                         .map(HaproxyVersion::takesFilter))
                 .contains(true);
-        assertThat(TestSidecars.haproxy(facts(directory), false).orElseThrow().files().get("haproxy.cfg"))
+        assertThat(TestSidecars.haproxy(facts(directory), false)
+                        .orElseThrow()
+                        .files()
+                        .get("haproxy.cfg"))
                 .doesNotContain("filter");
     }
 

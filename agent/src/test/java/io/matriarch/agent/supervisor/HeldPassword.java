@@ -1,6 +1,5 @@
 package io.matriarch.agent.supervisor;
 
-
 import java.util.Properties;
 import java.util.concurrent.Semaphore;
 import org.postgresql.plugin.AuthenticationPlugin;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.supervisor;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.supervisor.LostClients.Silence;

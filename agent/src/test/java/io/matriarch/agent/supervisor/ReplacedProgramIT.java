@@ -1,18 +1,17 @@
 package io.matriarch.agent.supervisor;
 
+import static io.matriarch.core.testing.Eventually.asserting;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.agent.haproxy.Routing;
 import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.sidecar.FormerPrimaryProbe;
 import io.matriarch.agent.sidecar.Sidecar;
-
-import static io.matriarch.core.testing.Eventually.asserting;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.supervisor;
 
-
 import io.matriarch.protocol.report.Condition;
 import java.util.List;
 import java.util.function.Consumer;

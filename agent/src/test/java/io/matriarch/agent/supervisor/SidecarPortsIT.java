@@ -1,28 +1,27 @@
 package io.matriarch.agent.supervisor;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.agent.pgbouncer.TestSidecars;
 import io.matriarch.agent.runtime.Conditions;
 import io.matriarch.agent.sidecar.FormerPrimaryProbe;
 import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,11 +115,13 @@ class SidecarPortsIT {
                 Optional.empty(),
                 List.of(),
                 new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(1)),
-                ClusterSettings.defaults().withPeriphery(new SidecarSettings(List.of(), Optional.of(new BalancerSpec(port)))),
+                ClusterSettings.defaults()
+                        .withPeriphery(new SidecarSettings(List.of(), Optional.of(new BalancerSpec(port)))),
                 List.of(self),
                 new Secret("s"),
                 new Secret("s"),
                 new TreeMap<>());
-        return new SidecarFacts(config, Optional.of(self.instance()), false, Optional.empty(), retired, Optional.empty());
+        return new SidecarFacts(
+                config, Optional.of(self.instance()), false, Optional.empty(), retired, Optional.empty());
     }
 }

@@ -1,36 +1,35 @@
 package io.matriarch.agent.supervisor;
 
-import io.matriarch.agent.pgbouncer.TestSidecars;
-import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.agent.sidecar.SidecarFacts;
-import io.matriarch.agent.sidecar.SidecarState;
-
 import static io.matriarch.core.testing.Eventually.asserting;
 import static io.matriarch.core.testing.Eventually.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.matriarch.agent.pgbouncer.TestSidecars;
+import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.sidecar.SidecarState;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.ListenSpec;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.ServiceSpec;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -168,7 +167,11 @@ class SidecarSupervisorIT {
                     .filter(entry -> entry.startsWith(AgentReport.ADVICE))
                     .toList());
         }));
-        return new SidecarSupervisor(TestSidecars.home(directory), ACCOUNT, new Waiting(() -> Ticker.system().nanos() + skippedNanos.get(), Pause.real()), all);
+        return new SidecarSupervisor(
+                TestSidecars.home(directory),
+                ACCOUNT,
+                new Waiting(() -> Ticker.system().nanos() + skippedNanos.get(), Pause.real()),
+                all);
     }
 
     private SidecarFacts facts(Optional<String> serverOptions) {
@@ -228,12 +231,7 @@ class SidecarSupervisorIT {
     void stop() throws Exception {
         answering.countDown();
         keeper.consider(new SidecarFacts(
-                facts(Optional.empty()).config(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                true,
-                Optional.empty()));
+                facts(Optional.empty()).config(), Optional.empty(), false, Optional.empty(), true, Optional.empty()));
         keeper.close();
         for (var server : servers) {
             server.close();

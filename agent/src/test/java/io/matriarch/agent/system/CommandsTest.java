@@ -1,6 +1,5 @@
 package io.matriarch.agent.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -15,7 +14,9 @@ class CommandsTest {
     void anAnswerIsReadToItsBeginning() {
         var ran = new ProgramRunner(OsAccount.ofThisProcess(), Path.of("/"))
                 .run(List.of("seq", "-f", "backup %g", "50000"), Duration.ofSeconds(30));
-        assertThat(((ProgramRunner.Result.Exited) ran).output().lines()).hasSize(50_000).startsWith("backup 1");
+        assertThat(((ProgramRunner.Result.Exited) ran).output().lines())
+                .hasSize(50_000)
+                .startsWith("backup 1");
     }
 
     @Test

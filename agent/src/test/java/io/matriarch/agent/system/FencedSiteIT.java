@@ -1,12 +1,11 @@
 package io.matriarch.agent.system;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,7 +48,8 @@ class FencedSiteIT {
                 var replayed = "SELECT (pg_last_wal_replay_lsn() >= '%s')::text"
                         .formatted(primary.query("SELECT pg_current_wal_flush_lsn()"));
                 Eventually.asserting(
-                        LocalServers.LIMIT, () -> assertThat(standby.query(replayed)).isEqualTo("true"));
+                        LocalServers.LIMIT,
+                        () -> assertThat(standby.query(replayed)).isEqualTo("true"));
                 standby.execute("CHECKPOINT");
                 LocalServers.assertDone(primary.server().kill());
             }

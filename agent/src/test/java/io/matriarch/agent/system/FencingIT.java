@@ -1,11 +1,10 @@
 package io.matriarch.agent.system;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -120,7 +119,8 @@ public class FencingIT {
             var seen = new java.util.concurrent.ConcurrentLinkedQueue<String>();
             var cloned = new CountDownLatch(1);
             Thread.startVirtualThread(() -> {
-                LocalServers.assertDone(herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
+                LocalServers.assertDone(
+                        herd.member(2).server().cloneFrom(herd.member(1).asUpstream(), progress -> {}));
                 cloned.countDown();
             });
             Eventually.within(LocalServers.LIMIT, () -> {

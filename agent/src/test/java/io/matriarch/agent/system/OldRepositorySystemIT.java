@@ -1,18 +1,17 @@
 package io.matriarch.agent.system;
 
-import io.matriarch.agent.postgres.JobFixture;
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.backup.BackrestFiles;
+import io.matriarch.agent.postgres.JobFixture;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.job.RestoreQuery;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.job.RestoreQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -83,8 +82,10 @@ class OldRepositorySystemIT {
 
     private void byHand(String zone, String... words) {
         var command = new ArrayList<>(List.of("env", zone));
-        command.addAll(new BackrestFiles(primary.home()).command(primary.settings().instance().cluster(), words));
-        assertThat(new ProgramRunner(LocalServers.account(), primary.home().directory()).run(command, LocalServers.LIMIT))
+        command.addAll(new BackrestFiles(primary.home())
+                .command(primary.settings().instance().cluster(), words));
+        assertThat(new ProgramRunner(LocalServers.account(), primary.home().directory())
+                        .run(command, LocalServers.LIMIT))
                 .isInstanceOfSatisfying(
                         ProgramRunner.Result.Exited.class,
                         exited -> assertThat(exited.code()).as("%s", exited).isZero());

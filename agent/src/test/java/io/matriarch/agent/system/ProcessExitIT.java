@@ -1,10 +1,9 @@
 package io.matriarch.agent.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

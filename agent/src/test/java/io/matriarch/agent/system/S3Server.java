@@ -1,12 +1,11 @@
 package io.matriarch.agent.system;
 
 import io.matriarch.agent.server.LocalServers;
-
 import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BundleSpec;
 import io.matriarch.protocol.backup.S3Spec;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.system;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,16 +1,15 @@
 package io.matriarch.agent.system;
 
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.postgres.TimelineHistory;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.parameter.AutoConfiguration;
-import io.matriarch.agent.rejoin.BaseBackup;
 import io.matriarch.agent.directory.ControlBytes;
 import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.parameter.AutoConfiguration;
+import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postgres.TimelineHistory;
+import io.matriarch.agent.rejoin.BaseBackup;
 import io.matriarch.agent.sql.ScramVerifier;
 import io.matriarch.agent.wal.Quarantine;
 import io.matriarch.protocol.id.Lsn;

@@ -1,8 +1,5 @@
 package io.matriarch.agent.system;
 
-import io.matriarch.agent.postgres.UpgradingServers;
-import io.matriarch.agent.server.LocalServers;
-
 import static io.matriarch.agent.postgres.UpgradingServers.TO;
 import static io.matriarch.agent.postgres.UpgradingServers.bin;
 import static io.matriarch.protocol.upgrade.UpgradeStep.EXTENSIONS;
@@ -13,9 +10,11 @@ import static io.matriarch.protocol.upgrade.UpgradeStep.UPGRADE;
 import static io.matriarch.protocol.upgrade.UpgradeStep.VERIFY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.UpgradingServers;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.upgrade.StepResult;
-import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

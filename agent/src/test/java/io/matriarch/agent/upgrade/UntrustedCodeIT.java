@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import static io.matriarch.agent.postgres.UpgradingServers.TO;
 import static io.matriarch.agent.postgres.UpgradingServers.bin;
 import static io.matriarch.protocol.upgrade.UpgradeStep.ANALYZE;

@@ -1,16 +1,15 @@
 package io.matriarch.agent.upgrade;
 
-import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.agent.directory.DataReplacement;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.protocol.id.OperationId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

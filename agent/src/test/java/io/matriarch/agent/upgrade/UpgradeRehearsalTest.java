@@ -1,16 +1,15 @@
 package io.matriarch.agent.upgrade;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.OsAccount;
-import io.matriarch.agent.system.Waiting;
-import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.system.ProgramRunner;
-import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.upgrade;
 
-
 import static io.matriarch.agent.postgres.UpgradingServers.TO;
 import static io.matriarch.agent.postgres.UpgradingServers.bin;
 import static io.matriarch.protocol.upgrade.UpgradeStep.CHECK;
@@ -11,9 +10,9 @@ import static io.matriarch.protocol.upgrade.UpgradeStep.UNDO;
 import static io.matriarch.protocol.upgrade.UpgradeStep.UPGRADE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.postgres.UpgradingServers;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.postgres.UpgradingServers;
+import io.matriarch.agent.server.LocalServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -1,17 +1,16 @@
 package io.matriarch.agent.vip;
 
 import io.matriarch.agent.runtime.Conditions;
-
 import io.matriarch.agent.vip.VirtualIpKeeper.Desired;
-import io.matriarch.etcd.vip.EtcdVirtualIpKey;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdAdmission;
+import io.matriarch.etcd.vip.EtcdVirtualIpKey;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,20 +1,19 @@
 package io.matriarch.agent.vip;
 
-import io.matriarch.agent.runtime.Conditions;
-import io.matriarch.agent.supervisor.Sentences;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.vip.VirtualIpLease.Lifetime;
-import io.matriarch.agent.vip.VirtualIpKeeper.Desired;
+import io.matriarch.agent.runtime.Conditions;
+import io.matriarch.agent.supervisor.Sentences;
 import io.matriarch.agent.vip.HostAddress.Kept;
+import io.matriarch.agent.vip.VirtualIpKeeper.Desired;
+import io.matriarch.agent.vip.VirtualIpLease.Lifetime;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.etcd.vip.VirtualIpKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -1,13 +1,12 @@
 package io.matriarch.agent.vip;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.vip.VirtualIpLease.Lifetime;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.etcd.vip.VirtualIpRecord;
-import io.matriarch.etcd.vip.VirtualIpObservation;
 import io.matriarch.etcd.client.EtcdTransaction.Stored;
+import io.matriarch.etcd.vip.VirtualIpObservation;
+import io.matriarch.etcd.vip.VirtualIpRecord;
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;

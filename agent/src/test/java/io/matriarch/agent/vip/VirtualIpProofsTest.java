@@ -1,12 +1,11 @@
 package io.matriarch.agent.vip;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.observation.Timings;
-import io.matriarch.etcd.vip.VirtualIpRecord;
-import io.matriarch.etcd.vip.VirtualIpObservation;
 import io.matriarch.etcd.client.EtcdTransaction.Stored;
+import io.matriarch.etcd.vip.VirtualIpObservation;
+import io.matriarch.etcd.vip.VirtualIpRecord;
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
@@ -81,7 +80,8 @@ class VirtualIpProofsTest {
     }
 
     private static VirtualIpObservation seen(Duration stated, long sinceNanos) {
-        return new VirtualIpObservation(Optional.of(new Stored("pg-test-1 1 " + stated.toMillis(), 1, 7)), 1, sinceNanos);
+        return new VirtualIpObservation(
+                Optional.of(new Stored("pg-test-1 1 " + stated.toMillis(), 1, 7)), 1, sinceNanos);
     }
 
     /** A primary loses etcd and goes on with proofs, while settings change and agents stall or restart. Then another acquires the leader key. */

@@ -1,15 +1,14 @@
 package io.matriarch.agent.wal;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.directory.ControlBytes;
 import io.matriarch.agent.directory.ControlFile;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -154,7 +153,8 @@ class EndOfWalIT {
             LocalServers.assertDone(herd.member(1).server().kill());
             LocalServers.assertDone(herd.member(2).server().promote(Duration.ofSeconds(10)));
             LocalServers.assertDone(herd.member(2).server().converge());
-            LocalServers.assertDone(herd.member(3).server().follow(herd.member(2).asUpstream()));
+            LocalServers.assertDone(
+                    herd.member(3).server().follow(herd.member(2).asUpstream()));
             herd.awaitStreaming(3, 2);
             LocalServers.assertDone(herd.member(3).server().kill());
             var end = herd.member(3).server().endOfWal();

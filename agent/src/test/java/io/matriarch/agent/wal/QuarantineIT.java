@@ -1,11 +1,10 @@
 package io.matriarch.agent.wal;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.server.LocalServers;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.agent.wal;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.Lsn;

@@ -1,12 +1,11 @@
 package io.matriarch.agent.wal;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

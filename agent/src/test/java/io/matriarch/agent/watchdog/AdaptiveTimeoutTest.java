@@ -1,6 +1,5 @@
 package io.matriarch.agent.watchdog;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

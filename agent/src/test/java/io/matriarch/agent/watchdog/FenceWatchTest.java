@@ -1,11 +1,10 @@
 package io.matriarch.agent.watchdog;
 
-import io.matriarch.agent.process.FakePostgres;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.core.time.Ticker;
+import io.matriarch.agent.process.FakePostgres;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,16 +1,15 @@
 package io.matriarch.agent.watchdog;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.state.AgentProcesses;
-import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.deadman.WatchdogConnection;
+import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.state.AgentProcesses;
 import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -128,7 +127,8 @@ class WatchdogLinkTest {
             long old;
             try (var other = new WatchdogConnection(SocketChannel.open(UnixDomainSocketAddress.of(process.socket())))) {
                 old = other.greeting().orElseThrow().processId();
-                other.send(new WatchdogConnection.Order(1, new WatchdogDeadline.Armed(in(Duration.ofMinutes(1))), Optional.empty()));
+                other.send(new WatchdogConnection.Order(
+                        1, new WatchdogDeadline.Armed(in(Duration.ofMinutes(1))), Optional.empty()));
                 assertThat(other.order()).isPresent();
             }
             link.update(new WatchdogDeadline.Armed(in(Duration.ofMinutes(1))));

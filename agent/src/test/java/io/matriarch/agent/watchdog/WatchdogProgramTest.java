@@ -1,16 +1,15 @@
 package io.matriarch.agent.watchdog;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.state.AgentProcesses;
-import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.deadman.WatchdogConnection;
+import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.state.AgentProcesses;
 import io.matriarch.agent.system.Processes;
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -49,8 +48,8 @@ class WatchdogProgramTest {
     WatchdogProgramTest(@TempDir Path home) throws IOException {
         agent = Files.createDirectory(home.resolve("agent"));
         data = Files.createDirectory(home.resolve("volume")).toRealPath();
-        watchdog =
-                new WatchdogProcess(agent.resolve("deadman.sock"), Files.createSymbolicLink(home.resolve("data"), data), agent);
+        watchdog = new WatchdogProcess(
+                agent.resolve("deadman.sock"), Files.createSymbolicLink(home.resolve("data"), data), agent);
     }
 
     @AfterEach
@@ -99,7 +98,8 @@ class WatchdogProgramTest {
     @EnumSource
     void takesNoOrderFromAnAgentThatWasReplaced(Program program) throws IOException {
         start(program);
-        var guard = new WatchdogDeadline.Armed(System.nanoTime() + Duration.ofHours(1).toNanos());
+        var guard = new WatchdogDeadline.Armed(
+                System.nanoTime() + Duration.ofHours(1).toNanos());
         try (var old = connect();
                 var next = connect()) {
             order(next, 1, guard);
@@ -114,7 +114,8 @@ class WatchdogProgramTest {
     @EnumSource
     void keepsItsDeadlineWhenItIsSentNonsense(Program program) throws IOException {
         start(program);
-        var guard = new WatchdogDeadline.Armed(System.nanoTime() + Duration.ofHours(1).toNanos());
+        var guard = new WatchdogDeadline.Armed(
+                System.nanoTime() + Duration.ofHours(1).toNanos());
         try (var wire = connect()) {
             order(wire, 1, guard);
         }
@@ -156,7 +157,10 @@ class WatchdogProgramTest {
             assertThat(Processes.in(data)).hasSize(3);
 
             deadline = System.nanoTime();
-            order(wire, 5, new WatchdogDeadline.Armed(deadline, Duration.ofSeconds(1).toNanos()));
+            order(
+                    wire,
+                    5,
+                    new WatchdogDeadline.Armed(deadline, Duration.ofSeconds(1).toNanos()));
         }
         Eventually.within(LIMIT, () -> !server.isAlive());
         assertThat(Duration.ofNanos(System.nanoTime() - deadline)).isGreaterThan(Duration.ofSeconds(1));
@@ -282,8 +286,8 @@ class WatchdogProgramTest {
                 .isZero();
         var server = shell(data, "exec sleep 300");
         var command = new ArrayList<>(WatchdogProgram.command(agent));
-        command.addAll(
-                List.of(watchdog.socket().toString(), data.toString(), new WatchdogDeadline.Armed(System.nanoTime()).line()));
+        command.addAll(List.of(
+                watchdog.socket().toString(), data.toString(), new WatchdogDeadline.Armed(System.nanoTime()).line()));
         var failing = new ProcessBuilder(command);
         failing.environment().put("LD_PRELOAD", agent.resolve("fail.so").toString());
         started.add(failing.start());
@@ -300,7 +304,9 @@ class WatchdogProgramTest {
         // With a deadline, so that it does not exit between two connections.
         watchdog.start(
                 watchdog.program(),
-                new WatchdogDeadline.Armed(System.nanoTime() + Duration.ofHours(2).toNanos()).line());
+                new WatchdogDeadline.Armed(
+                                System.nanoTime() + Duration.ofHours(2).toNanos())
+                        .line());
         Eventually.within(LIMIT, () -> {
             try (var _ = connect()) {
                 return true;
@@ -340,17 +346,20 @@ class WatchdogProgramTest {
         }
     }
 
-    private static void order(WatchdogConnection wire, long number, WatchdogDeadline watchdogDeadline) throws IOException {
+    private static void order(WatchdogConnection wire, long number, WatchdogDeadline watchdogDeadline)
+            throws IOException {
         order(wire, new WatchdogConnection.Order(number, watchdogDeadline, Optional.empty()));
     }
 
-    private static void order(WatchdogConnection wire, long number, WatchdogDeadline watchdogDeadline, long frozenUntil) throws IOException {
+    private static void order(WatchdogConnection wire, long number, WatchdogDeadline watchdogDeadline, long frozenUntil)
+            throws IOException {
         order(wire, new WatchdogConnection.Order(number, watchdogDeadline, Optional.of(frozenUntil)));
     }
 
     private static void order(WatchdogConnection wire, WatchdogConnection.Order order) throws IOException {
         wire.send(order);
-        assertThat(wire.order()).contains(new WatchdogConnection.Order(order.number(), order.deadline(), Optional.empty()));
+        assertThat(wire.order())
+                .contains(new WatchdogConnection.Order(order.number(), order.deadline(), Optional.empty()));
     }
 
     private static boolean isAcknowledged(WatchdogConnection wire) {

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli;
 
-
 import io.matriarch.agent.process.AgentMain;
 import java.nio.file.Path;
 import java.util.Objects;

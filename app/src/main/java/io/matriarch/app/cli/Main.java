@@ -1,7 +1,5 @@
 package io.matriarch.app.cli;
 
-import io.matriarch.app.cli.shell.Subcommand;
-
 import io.matriarch.app.cli.access.CaCommand;
 import io.matriarch.app.cli.access.TokenCommand;
 import io.matriarch.app.cli.backup.BackupCommand;
@@ -36,19 +34,20 @@ import io.matriarch.app.cli.rotation.RotateCommand;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.CommandsByTask;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.app.cli.shell.Terminal;
 import io.matriarch.app.cli.site.SiteCommand;
 import io.matriarch.app.cli.status.EventsCommand;
 import io.matriarch.app.cli.status.ListCommand;
 import io.matriarch.app.cli.status.ServicesCommand;
 import io.matriarch.app.cli.upgrade.UpgradeCommand;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.CarrierThreads;
+import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.orchestrator.server.Server;
 import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.etcd.runtime.CarrierThreads;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.orchestrator.server.Server;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

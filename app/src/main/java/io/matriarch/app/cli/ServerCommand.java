@@ -1,6 +1,5 @@
 package io.matriarch.app.cli;
 
-
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

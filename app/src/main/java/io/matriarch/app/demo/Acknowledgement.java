@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import io.matriarch.protocol.id.InstanceId;
 
 /**

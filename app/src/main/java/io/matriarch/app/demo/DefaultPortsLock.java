@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,22 +1,21 @@
 package io.matriarch.app.demo;
 
-
+import io.matriarch.app.cli.shell.InstanceTable;
+import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.access.AccountToken;
 import io.matriarch.orchestrator.access.TokenFile;
-import io.matriarch.app.cli.shell.InstanceTable;
 import io.matriarch.simulator.installation.Account;
-import io.matriarch.simulator.installation.OrchestratorApi;
 import io.matriarch.simulator.installation.ChildProcesses;
+import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.LocalEtcd;
 import io.matriarch.simulator.installation.LocalHost;
-import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.OrchestratorApi;
 import io.matriarch.simulator.installation.OrchestratorProcess;
 import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.installation.Sshd;
 import io.matriarch.simulator.installation.Teardown;
-import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.installation.WorkDirectory;
-import io.matriarch.etcd.runtime.SecureRandoms;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -140,7 +139,8 @@ final class Demo {
         workplace.write(
                 workplace.configuration(),
                 DemoFiles.configuration(workplace, account, ports, tokenFile(), javaForAgents()));
-        var api = teardown.closing(new OrchestratorApi(URI.create("http://127.0.0.1:" + ports.http()), DemoHosts.CLUSTER, token));
+        var api = teardown.closing(
+                new OrchestratorApi(URI.create("http://127.0.0.1:" + ports.http()), DemoHosts.CLUSTER, token));
         OrchestratorProcess.start(children, workplace, List.of(), api, time);
         return api;
     }

@@ -1,13 +1,12 @@
 package io.matriarch.app.demo;
 
-
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.simulator.installation.Account;
 import io.matriarch.simulator.installation.ChildProcesses;
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.Programs;
-import io.matriarch.simulator.installation.Teardown;
 import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.Teardown;
 import io.matriarch.simulator.installation.WorkDirectory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

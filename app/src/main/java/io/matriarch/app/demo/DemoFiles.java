@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import com.typesafe.config.ConfigUtil;
 import io.matriarch.simulator.installation.Account;
 import io.matriarch.simulator.installation.LocalEtcd;
@@ -51,7 +50,8 @@ final class DemoFiles {
      *
      * @param javaHome a Java runtime for the agents; without one they search for it
      */
-    static String configuration(WorkDirectory workplace, Account account, Ports ports, Path tokenFile, String javaHome) {
+    static String configuration(
+            WorkDirectory workplace, Account account, Ports ports, Path tokenFile, String javaHome) {
         return """
                 matriarch {
                   http.listen = "127.0.0.1:%d"

@@ -1,8 +1,7 @@
 package io.matriarch.app.demo;
 
-
-import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.simulator.installation.LocalHost;
 import java.util.List;
 import java.util.stream.IntStream;
 

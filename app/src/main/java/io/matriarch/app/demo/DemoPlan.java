@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import java.util.List;
 
 /** The faults that the demo shows, as chosen by {@code --fault}. */

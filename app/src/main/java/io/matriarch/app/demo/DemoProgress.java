@@ -1,13 +1,12 @@
 package io.matriarch.app.demo;
 
-
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.RowBody;
-import io.matriarch.simulator.installation.OrchestratorApi;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.orchestrator.event.EventSentences;
+import io.matriarch.simulator.installation.OrchestratorApi;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

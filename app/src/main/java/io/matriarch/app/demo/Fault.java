@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 /** The fault that the demo injects into the primary. */
 enum Fault {
     /** SIGKILL to the postmaster only. */

@@ -1,9 +1,8 @@
 package io.matriarch.app.demo;
 
-
 import io.matriarch.simulator.installation.ChildProcess;
-import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.NodeProcesses;
 import io.matriarch.simulator.installation.Sshd;
 import io.matriarch.simulator.installation.WorkDirectory;
@@ -47,7 +46,9 @@ final class FaultInjector {
     int killHost(LocalHost node) {
         var processes = NodeProcesses.in(workplace.node(node.instance()));
         processes.forEach(ProcessHandle::destroyForcibly);
-        var ssh = Optional.ofNullable(servers.get(node)).map(ChildProcess::processTree).orElse(List.of());
+        var ssh = Optional.ofNullable(servers.get(node))
+                .map(ChildProcess::processTree)
+                .orElse(List.of());
         ssh.forEach(ProcessHandle::destroyForcibly);
         // Processes that were started meanwhile.
         NodeProcesses.in(workplace.node(node.instance())).forEach(ProcessHandle::destroyForcibly);

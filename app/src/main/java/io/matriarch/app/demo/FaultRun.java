@@ -1,16 +1,15 @@
 package io.matriarch.app.demo;
 
-
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.orchestrator.wire.EventBody;
-import io.matriarch.simulator.installation.LocalHost;
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.installation.RealTime.Moment;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
-import io.matriarch.orchestrator.event.EventSentences;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalHost;
+import io.matriarch.simulator.installation.RealTime.Moment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

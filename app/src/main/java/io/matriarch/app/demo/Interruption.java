@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import java.time.Duration;
 
 /** A time without an acknowledged write that is unusually long, or ends on another server. */

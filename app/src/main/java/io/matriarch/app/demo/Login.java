@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import io.matriarch.simulator.installation.LocalHost;
 import java.sql.Connection;
 import java.sql.DriverManager;

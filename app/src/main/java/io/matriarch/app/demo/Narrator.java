@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import io.matriarch.simulator.installation.RealTime;
 import java.io.PrintWriter;
 import java.time.Duration;

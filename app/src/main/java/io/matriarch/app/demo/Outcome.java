@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import io.matriarch.orchestrator.wire.VerificationBody;
 import io.matriarch.simulator.installation.InstallationFailure;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 package io.matriarch.app.demo;
 
-
-import io.matriarch.simulator.installation.LocalHost;
-import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

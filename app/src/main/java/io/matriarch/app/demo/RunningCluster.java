@@ -1,12 +1,11 @@
 package io.matriarch.app.demo;
 
-
 import io.matriarch.orchestrator.wire.RowBody;
-import io.matriarch.simulator.installation.OrchestratorApi;
-import io.matriarch.simulator.installation.LocalHost;
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalHost;
+import io.matriarch.simulator.installation.OrchestratorApi;
+import io.matriarch.simulator.installation.RealTime;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,7 @@
 package io.matriarch.app.demo;
 
-
-import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.simulator.installation.InstallationFailure;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

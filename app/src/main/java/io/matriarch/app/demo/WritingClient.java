@@ -1,8 +1,7 @@
 package io.matriarch.app.demo;
 
-
-import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.RealTime;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,5 @@
 package io.matriarch.app.runtime;
 
-
 import java.time.InstantSource;
 
 /** This machine's time of day, for commands; actors take theirs from the actor system. */

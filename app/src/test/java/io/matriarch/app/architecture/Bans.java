@@ -1,6 +1,5 @@
 package io.matriarch.app.architecture;
 
-
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 
 import com.tngtech.archunit.base.DescribedPredicate;

@@ -1,6 +1,5 @@
 package io.matriarch.app.architecture;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;

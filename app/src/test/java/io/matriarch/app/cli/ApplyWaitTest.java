@@ -1,14 +1,13 @@
 package io.matriarch.app.cli;
 
-
 import static io.matriarch.orchestrator.http.TestApi.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
@@ -80,7 +79,14 @@ final class ApplyWaitTest {
                 new ClusterRegistered(name, settings, START),
                 new InstanceAdded(primary, START),
                 new InstanceAdded(standby, START),
-                new BootstrapCompleted(new OperationId("op-7"), new Epoch(1), primary.id(), new SystemIdentifier("7268616322854375442"), new Timeline(1), START, Optional.empty())));
+                new BootstrapCompleted(
+                        new OperationId("op-7"),
+                        new Epoch(1),
+                        primary.id(),
+                        new SystemIdentifier("7268616322854375442"),
+                        new Timeline(1),
+                        START,
+                        Optional.empty())));
         api.clusters.show(
                 CLUSTER,
                 TestApi.row(primary.id(), "10.10.10.11", "leader", "running"),

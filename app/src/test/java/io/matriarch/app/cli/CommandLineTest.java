@@ -1,6 +1,5 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,22 +7,20 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.http.TestApi;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.PhaseDuration;
@@ -33,9 +30,11 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;

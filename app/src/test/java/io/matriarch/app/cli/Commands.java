@@ -1,9 +1,8 @@
 package io.matriarch.app.cli;
 
-
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.List;

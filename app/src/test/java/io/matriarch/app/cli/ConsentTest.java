@@ -1,18 +1,17 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Terminal;
+import io.matriarch.core.cluster.PlannedDecision;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.cluster.PlannedDecision;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Scene;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,27 +10,27 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.explain.KeptDefaults;
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.orchestrator.testing.Failures;
 import io.matriarch.orchestrator.wire.RowBody;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.value.NameList;
 import io.matriarch.protocol.leadership.DurabilityReport;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.orchestrator.testing.Failures;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.value.NameList;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;

@@ -1,28 +1,27 @@
 package io.matriarch.app.cli;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.state.PersistedState;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.trial.Trial;
 import io.matriarch.simulator.trial.TrialSettings;

@@ -1,12 +1,11 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,13 +1,12 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.simulator.installation.RealTime;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

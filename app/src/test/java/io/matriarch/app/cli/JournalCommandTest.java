@@ -1,11 +1,12 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
@@ -13,10 +14,8 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.persistence.secret.SecretEncryption;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -89,7 +88,8 @@ final class JournalCommandTest {
 
     @Test
     void saysWhichKeyABackupNeeds() throws IOException {
-        var opened = SecretEncryption.open(JournalConfig.inFile(directory.resolve("first")), false, new SecureRandom(), (_, _) -> {});
+        var opened = SecretEncryption.open(
+                JournalConfig.inFile(directory.resolve("first")), false, new SecureRandom(), (_, _) -> {});
         try (var _ = opened.database()) {
             opened.store().put(new ClusterName("pg-test"), "postgres", new Secret("hidden"));
         }

@@ -1,14 +1,13 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.app.testing.JournalServers;
 import io.matriarch.app.testing.TestOrchestrator;
 import io.matriarch.app.testing.UnmanagedJournal;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.lab.LabHost;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;

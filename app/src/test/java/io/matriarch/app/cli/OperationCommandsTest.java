@@ -1,22 +1,21 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.cluster.ModelCluster;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.OperationStatus;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.orchestrator.testing.FakeClusters;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -1,23 +1,22 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.simulator.installation.WorkDirectory;
+import io.matriarch.app.testing.JournalServers;
+import io.matriarch.app.testing.LabMachine;
+import io.matriarch.app.testing.TestOrchestrator;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
-import io.matriarch.app.testing.JournalServers;
-import io.matriarch.app.testing.LabMachine;
-import io.matriarch.app.testing.TestOrchestrator;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

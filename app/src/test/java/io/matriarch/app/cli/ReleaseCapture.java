@@ -1,13 +1,12 @@
 package io.matriarch.app.cli;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;

@@ -1,18 +1,19 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.orchestrator.access.TokenText;
-import io.matriarch.agent.state.PersistedState;
-import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.access.RoleCatalog;
+import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.state.PersistedState;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.orchestrator.access.TokenText;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.secret.SecretEncryption;
@@ -20,15 +21,13 @@ import io.matriarch.persistence.token.JdbcTokenStore;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.FrozenPrimary;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import java.io.IOException;
@@ -165,8 +164,8 @@ final class ReleasedFormatsTest {
     void aWatchdogOrderLosesNothing(String format) throws IOException {
         assertThat(Files.readAllLines(FILES.resolve(format).resolve("watchdog.txt")))
                 .isNotEmpty()
-                .allSatisfy(
-                        line -> assertThat(WatchdogDeadline.parse(line).map(WatchdogDeadline::line)).contains(line));
+                .allSatisfy(line -> assertThat(WatchdogDeadline.parse(line).map(WatchdogDeadline::line))
+                        .contains(line));
     }
 
     @Test

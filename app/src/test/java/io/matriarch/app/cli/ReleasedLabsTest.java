@@ -1,6 +1,5 @@
 package io.matriarch.app.cli;
 
-
 import static io.matriarch.app.cli.ReleasedFormatsTest.assertLosesNothing;
 import static io.matriarch.app.cli.ReleasedFormatsTest.configure;
 import static io.matriarch.app.cli.ReleasedFormatsTest.journalIn;
@@ -9,23 +8,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.access.RoleCatalog;
-import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.decider.DeciderKeys;
 import io.matriarch.etcd.decider.DeciderView;
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.lease.EpochRecord;
 import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.etcd.lease.StandbyKey;
-import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.secret.SecretEncryption;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.MemberReport;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,10 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.app.testing.TestOrchestrator;
 import io.matriarch.app.testing.UnmanagedJournal;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.http.HttpClient;

@@ -1,14 +1,13 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.http.TestApi;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

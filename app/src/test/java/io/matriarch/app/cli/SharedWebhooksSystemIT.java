@@ -1,12 +1,11 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.app.testing.TestOrchestrator;
 import io.matriarch.app.testing.UnmanagedJournal;
 import io.matriarch.app.testing.WebhookReceiver;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli;
 
-
 import static io.matriarch.orchestrator.testing.Sites.EAST;
 import static io.matriarch.orchestrator.testing.Sites.SWITCH;
 import static io.matriarch.orchestrator.testing.Sites.TOKEN;
@@ -16,6 +15,8 @@ import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -24,8 +25,6 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch.Phase;
-import io.matriarch.orchestrator.testing.FakeClusters;
-import io.matriarch.orchestrator.testing.Sites;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayDeque;
@@ -250,8 +249,7 @@ final class SiteCommandsTest {
 
     private void accept(ClusterEvent... events) {
         clusters.reactToRequests((name, sent) -> {
-            if (events.length == 0
-                    || ((ClusterCommand.Site) sent.command()).request() instanceof SiteRequest.Check) {
+            if (events.length == 0 || ((ClusterCommand.Site) sent.command()).request() instanceof SiteRequest.Check) {
                 return clusters.accepted(name, null);
             }
             return sent.dryRun()
@@ -295,6 +293,11 @@ final class SiteCommandsTest {
         var plain = (CommandAnswer.Accepted) CommandAnswer.preview(
                 clusters.sequence(name), new Decision.Accepted(Optional.of(SWITCH), List.of(events)));
         return new CommandAnswer.Accepted(
-                plain.operation(), plain.events(), plain.sequence(), plain.warning(), Optional.of(List.of()), plain.plan());
+                plain.operation(),
+                plain.events(),
+                plain.sequence(),
+                plain.warning(),
+                Optional.of(List.of()),
+                plain.plan());
     }
 }

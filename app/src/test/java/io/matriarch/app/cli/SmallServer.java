@@ -1,10 +1,9 @@
 package io.matriarch.app.cli;
 
-
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

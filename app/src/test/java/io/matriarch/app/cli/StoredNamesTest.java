@@ -1,6 +1,5 @@
 package io.matriarch.app.cli;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -42,7 +41,7 @@ final class StoredNamesTest {
             etcd orders               io.matriarch.protocol.agent.AgentOrders
             etcd reports              io.matriarch.protocol.agent.MemberReport
             node config.json          io.matriarch.protocol.member.AgentConfig
-            node state.json           io.matriarch.agent.Pledge
+            node state.json           io.matriarch.agent.state.PersistedState
             node etcd.json            io.matriarch.etcd.client.EtcdConnection
             node takeover.json        io.matriarch.protocol.agent.TakeoverPlan
             node accepted-rules.json  io.matriarch.agent.access.AcceptedRules
@@ -50,7 +49,7 @@ final class StoredNamesTest {
             node summary.json         io.matriarch.protocol.wal.QuarantinedWal
             node disk.json            io.matriarch.core.disk.DiskState
             node branch.json          io.matriarch.agent.job.BranchJob$Open
-            node logs-sent.json       io.matriarch.agent.logs.LogPlaces$Notes
+            node logs-sent.json       io.matriarch.agent.logs.LogPositions$Notes
             node matriarch.json       io.matriarch.agent.slot.SlotMark
             message to-agent          io.matriarch.protocol.agent.ToAgent
             message from-agent        io.matriarch.protocol.agent.FromAgent
@@ -86,7 +85,7 @@ final class StoredNamesTest {
         "etcd.json, io.matriarch.agent.process.AgentEtcd",
         "wal-position, io.matriarch.agent.server.LocalPostgres",
         "slots, io.matriarch.agent.slot.UserSlots",
-        "given-up.conf, io.matriarch.agent.postgres.internal.discard.GivenUpFile",
+        "given-up.conf, io.matriarch.agent.wal.DiscardedWalFile",
         "summary.json, io.matriarch.agent.wal.QuarantineSummary",
         "mounts, io.matriarch.agent.directory.Mounts",
         "owner-id, io.matriarch.agent.directory.OwnerId",

@@ -1,6 +1,5 @@
 package io.matriarch.app.demo;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.wire.VerificationBody;

@@ -1,11 +1,10 @@
 package io.matriarch.app.docs;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.event.ClusterEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.app.fuzz;
 
-
 import io.matriarch.agent.directory.ControlBytes;
 import io.matriarch.agent.directory.ControlFile;
 import io.matriarch.agent.wal.WalFiles;

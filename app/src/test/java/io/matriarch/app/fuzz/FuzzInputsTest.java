@@ -1,12 +1,11 @@
 package io.matriarch.app.fuzz;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
-import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.simulator.fault.PlanFile;
@@ -58,7 +57,8 @@ final class FuzzInputsTest {
             assertThat(ProtocolJson.read(Files.readString(file), ToAgent.class)).isNotNull();
         }
         for (var file : inputs("messages", "seed-from")) {
-            assertThat(ProtocolJson.read(Files.readString(file), FromAgent.class)).isNotNull();
+            assertThat(ProtocolJson.read(Files.readString(file), FromAgent.class))
+                    .isNotNull();
         }
     }
 

@@ -1,10 +1,9 @@
 package io.matriarch.app.fuzz;
 
-
-import io.matriarch.orchestrator.variable.InventoryError;
-import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
+import io.matriarch.orchestrator.variable.InventoryError;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.protocol.spec.ClusterSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.matriarch.app.fuzz;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;

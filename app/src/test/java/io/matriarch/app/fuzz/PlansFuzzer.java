@@ -1,6 +1,5 @@
 package io.matriarch.app.fuzz;
 
-
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import java.nio.charset.StandardCharsets;

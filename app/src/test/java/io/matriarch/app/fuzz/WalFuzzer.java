@@ -1,17 +1,16 @@
 package io.matriarch.app.fuzz;
 
-import io.matriarch.agent.postgres.TimelineHistory;
-
 import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.wal.ShutdownRecord;
 import io.matriarch.agent.wal.WalEnd;
 import io.matriarch.agent.wal.WalFiles;
 import io.matriarch.agent.wal.WalRecords;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.matriarch.app.host;
 
-
 import static io.matriarch.app.host.ProceduresSystemIT.AWAIT_QUIET;
 import static io.matriarch.app.host.ProceduresSystemIT.blocks;
 import static io.matriarch.app.host.ProceduresSystemIT.boot;

@@ -1,10 +1,9 @@
 package io.matriarch.app.host;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.OrchestratorProcess;
 import io.matriarch.app.testing.TestHosts;
+import io.matriarch.simulator.installation.OrchestratorProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,14 @@
 package io.matriarch.app.host;
 
-import io.matriarch.orchestrator.ssh.AgentUnit;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.app.testing.TestHosts;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.orchestrator.ssh.AgentUnit;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.simulator.installation.OrchestratorApi;
 import io.matriarch.simulator.installation.OrchestratorProcess;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.etcd.runtime.FreePort;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.app.testing.TestHosts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

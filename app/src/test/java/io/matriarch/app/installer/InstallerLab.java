@@ -1,10 +1,9 @@
 package io.matriarch.app.installer;
 
-
-import io.matriarch.simulator.installation.OrchestratorApi;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.testing.Eventually;
 import io.matriarch.app.testing.TestHosts;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.simulator.installation.OrchestratorApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

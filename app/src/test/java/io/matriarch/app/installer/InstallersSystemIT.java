@@ -1,6 +1,5 @@
 package io.matriarch.app.installer;
 
-
 import static io.matriarch.app.installer.InstallerLab.MEMBERS;
 import static io.matriarch.app.installer.InstallerLab.SUBNET;
 import static io.matriarch.app.installer.InstallerLab.VIP;

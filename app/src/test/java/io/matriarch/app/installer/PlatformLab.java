@@ -1,6 +1,5 @@
 package io.matriarch.app.installer;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.app.testing.TestHosts;

@@ -1,11 +1,10 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.installation.Account;
 import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;

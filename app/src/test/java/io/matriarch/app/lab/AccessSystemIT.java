@@ -1,12 +1,11 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.app.lab;
 
-
 import static io.matriarch.app.lab.AdoptionLab.BALANCER_PORT;
 import static io.matriarch.app.lab.AdoptionLab.HOSTS;
 import static org.assertj.core.api.Assertions.assertThat;

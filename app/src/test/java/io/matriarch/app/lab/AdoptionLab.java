@@ -1,26 +1,25 @@
 package io.matriarch.app.lab;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.matriarch.orchestrator.wire.ClusterBody;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.simulator.installation.Account;
+import io.matriarch.simulator.installation.ChildProcess;
+import io.matriarch.simulator.installation.ChildProcesses;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalEtcd;
+import io.matriarch.simulator.installation.LocalHost;
+import io.matriarch.simulator.installation.OrchestratorApi;
+import io.matriarch.simulator.installation.OrchestratorProcess;
+import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.Sshd;
+import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.simulator.lab.LabFiles;
 import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.lab.Namespaces;
 import io.matriarch.simulator.lab.OrchestratorServer;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.matriarch.orchestrator.wire.ClusterBody;
-import io.matriarch.simulator.installation.Account;
-import io.matriarch.simulator.installation.OrchestratorApi;
-import io.matriarch.simulator.installation.ChildProcess;
-import io.matriarch.simulator.installation.ChildProcesses;
-import io.matriarch.simulator.installation.LocalEtcd;
-import io.matriarch.simulator.installation.LocalHost;
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.installation.OrchestratorProcess;
-import io.matriarch.simulator.installation.Programs;
-import io.matriarch.simulator.installation.Sshd;
-import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.simulator.installation.WorkDirectory;
-import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -90,7 +89,8 @@ final class AdoptionLab implements AutoCloseable {
         files = WorkDirectory.create(number == 1 ? "matriarch-adopt" : "matriarch-other", account);
         children = new ChildProcesses(files);
         sshd = new Sshd(children, Programs.find(), account, files, LabFiles.SSH, time);
-        api = new OrchestratorApi(URI.create("http://%s:%d".formatted(controlAddress, LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
+        api = new OrchestratorApi(
+                URI.create("http://%s:%d".formatted(controlAddress, LabFiles.HTTP)), LabFiles.CLUSTER, TOKEN);
         orchestrator = new OrchestratorServer(control, children, files, api, time);
     }
 

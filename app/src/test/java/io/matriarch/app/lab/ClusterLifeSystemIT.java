@@ -1,13 +1,12 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static io.matriarch.app.lab.AdoptionLab.HOSTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.app.system.UpgradeBinaries;
 import io.matriarch.orchestrator.wire.RowBody;
 import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.app.system.UpgradeBinaries;
+import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.rounds.Database;
 import io.matriarch.simulator.rounds.Discard;
 import io.matriarch.simulator.rounds.Inspection;

@@ -1,13 +1,12 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-import io.matriarch.simulator.lab.Namespaces;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.ChildProcess;
-import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.app.system.UpgradeBinaries;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.simulator.installation.ChildProcess;
+import io.matriarch.simulator.lab.LabNetwork;
+import io.matriarch.simulator.lab.Namespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

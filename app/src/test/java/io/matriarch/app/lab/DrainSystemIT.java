@@ -1,11 +1,10 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-import io.matriarch.simulator.lab.Namespaces;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.simulator.lab.LabNetwork;
+import io.matriarch.simulator.lab.Namespaces;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.app.lab;
 
-
 import com.zaxxer.hikari.HikariDataSource;
 import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.installation.RealTime;

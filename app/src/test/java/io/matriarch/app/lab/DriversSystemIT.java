@@ -1,9 +1,8 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

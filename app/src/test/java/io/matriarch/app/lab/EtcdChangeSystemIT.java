@@ -1,14 +1,13 @@
 package io.matriarch.app.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.app.system.AddressSudoRules;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.lab.LabFiles;
 import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.lab.Namespaces;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.installation.Programs;
-import io.matriarch.app.system.AddressSudoRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.app.lab;
 
-
 import static io.matriarch.app.lab.AdoptionLab.BIN;
 import static io.matriarch.app.lab.AdoptionLab.HOSTS;
 

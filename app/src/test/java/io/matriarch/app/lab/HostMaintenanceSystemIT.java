@@ -1,7 +1,6 @@
 package io.matriarch.app.lab;
 
 import io.matriarch.simulator.lab.LabNetwork;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,11 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-import io.matriarch.simulator.lab.Namespaces;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.Programs;
 import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.lab.LabNetwork;
+import io.matriarch.simulator.lab.Namespaces;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

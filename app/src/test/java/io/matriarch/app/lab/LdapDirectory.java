@@ -1,6 +1,5 @@
 package io.matriarch.app.lab;
 
-
 import io.matriarch.simulator.installation.Account;
 import io.matriarch.simulator.installation.Programs;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.app.lab;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;

@@ -1,13 +1,12 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabFiles;
-import io.matriarch.simulator.lab.LabNetwork;
-import io.matriarch.simulator.lab.Namespaces;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.lab.LabFiles;
+import io.matriarch.simulator.lab.LabNetwork;
+import io.matriarch.simulator.lab.Namespaces;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

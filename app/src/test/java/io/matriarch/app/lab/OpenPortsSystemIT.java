@@ -1,10 +1,9 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.simulator.lab.LabNetwork;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

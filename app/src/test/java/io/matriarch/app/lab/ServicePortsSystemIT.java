@@ -1,10 +1,9 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

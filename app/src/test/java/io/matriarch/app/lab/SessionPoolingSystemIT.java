@@ -1,10 +1,9 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

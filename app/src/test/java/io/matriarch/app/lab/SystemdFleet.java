@@ -1,13 +1,12 @@
 package io.matriarch.app.lab;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.system.Waiting;
-import io.matriarch.simulator.installation.OrchestratorProcess;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.app.testing.TestHosts;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.simulator.installation.OrchestratorProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,10 +1,9 @@
 package io.matriarch.app.lab;
 
-import io.matriarch.simulator.lab.LabNetwork;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

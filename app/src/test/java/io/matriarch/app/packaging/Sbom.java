@@ -1,6 +1,5 @@
 package io.matriarch.app.packaging;
 
-
 import static io.matriarch.app.packaging.BuiltPackages.run;
 import static org.assertj.core.api.Assertions.assertThat;
 

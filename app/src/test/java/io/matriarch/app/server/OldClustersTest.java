@@ -1,21 +1,20 @@
 package io.matriarch.app.server;
 
-import io.matriarch.orchestrator.server.OldClusters;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdReply;
-import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.client.EtcdTransaction;
+import io.matriarch.orchestrator.server.OldClusters;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.secret.SecretEncryption;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +87,8 @@ final class OldClustersTest {
     @Test
     void aLaterJournalThatHasLostItsVersionIsNotTakenForAnOldOne() throws IOException, SQLException {
         unpack(5);
-        try (var connection = DriverManager.getConnection(journal.url(), journal.user(), journal.password().value());
+        try (var connection = DriverManager.getConnection(
+                        journal.url(), journal.user(), journal.password().value());
                 var statement = connection.createStatement()) {
             statement.execute("COMMENT ON TABLE \"event_journal\" IS NULL");
         }
@@ -143,7 +143,8 @@ final class OldClustersTest {
                 var request = (EtcdStep.Transact<R>) step;
                 var read = request.transaction().then().stream()
                         .map(operation -> ((EtcdTransaction.Operation.Read) operation).key())
-                        .map(key -> Optional.of(new EtcdTransaction.Stored("", 1, 1)).filter(_ -> exists.test(key)))
+                        .map(key -> Optional.of(new EtcdTransaction.Stored("", 1, 1))
+                                .filter(_ -> exists.test(key)))
                         .toList();
                 var end = request.then().apply(new EtcdReply.Answer<>(new EtcdTransaction.Answer(true, read, 1)));
                 done.accept(((EtcdStep.Done<R>) end).result());
@@ -159,7 +160,8 @@ final class OldClustersTest {
     /** The names of the files, and the schema and rows of the journal. */
     private List<String> contents() throws IOException, SQLException {
         var contents = new ArrayList<>(files());
-        try (var connection = DriverManager.getConnection(journal.url(), journal.user(), journal.password().value());
+        try (var connection = DriverManager.getConnection(
+                        journal.url(), journal.user(), journal.password().value());
                 var statement = connection.createStatement();
                 var script = statement.executeQuery("SCRIPT NOPASSWORDS")) {
             while (script.next()) {

@@ -1,6 +1,5 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.lab.Lab;
@@ -32,8 +31,11 @@ final class ColdUpgrade {
                     .isTrue();
         }
         for (var host : hosts) {
-            // A fast shutdown, as by pg_ctl stop. The watchdog process ends a primary that waits for a standby out of reach.
-            var postmaster = Files.readAllLines(lab.files().postmasterPid(host.instance())).getFirst().strip();
+            // A fast shutdown, as by pg_ctl stop. The watchdog process ends a primary that waits for a standby out of
+            // reach.
+            var postmaster = Files.readAllLines(lab.files().postmasterPid(host.instance()))
+                    .getFirst()
+                    .strip();
             host.run(List.of("kill", "-INT", postmaster));
             assertThat(lab.time().await(LIMIT, () -> Files.notExists(Path.of("/proc", postmaster, "cwd"))))
                     .as("PostgreSQL of %s ends", host)

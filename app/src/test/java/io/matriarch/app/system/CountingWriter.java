@@ -1,6 +1,5 @@
 package io.matriarch.app.system;
 
-
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.Programs;
 import io.matriarch.protocol.drain.DrainOrder;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
 import java.io.IOException;
@@ -43,7 +42,8 @@ final class DamagedStorageSystemIT {
 
     DamagedStorageSystemIT() throws Exception {
         site = new OperatedLab(
-                new LabNetwork("mxds", "10.97.61"), ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0));
+                new LabNetwork("mxds", "10.97.61"),
+                ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0));
         primary = site.primary();
         first = site.standbys().getFirst();
         second = site.standbys().getLast();

@@ -1,10 +1,8 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.simulator.installation.WorkDirectory;
+import io.matriarch.app.testing.WebhookReceiver;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
@@ -12,10 +10,11 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
-import io.matriarch.app.testing.WebhookReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,7 +173,11 @@ final class HooksAndZonesSystemIT {
         var backup = new BackupFile(directory.resolve("backup"));
         backup.create(out -> JournalCopy.backup(journal, out, Progress.NONE), false, Progress.NONE);
         Files.delete(FILES.orchestrator().resolve("journal.mv.db"));
-        JournalCopy.restore(backup, journal, new KeyTransfer(Optional.empty(), journal.keyFile().path(), new SecureRandom()), Progress.NONE);
+        JournalCopy.restore(
+                backup,
+                journal,
+                new KeyTransfer(Optional.empty(), journal.keyFile().path(), new SecureRandom()),
+                Progress.NONE);
         receiver.hang(false);
         lab.orchestrator().start();
 

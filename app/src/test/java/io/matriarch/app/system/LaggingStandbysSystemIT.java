@@ -1,12 +1,11 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.SyncLayout;
+import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;

@@ -1,12 +1,11 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.OrchestratorProcess;
 import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.installation.WorkDirectory;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
@@ -99,7 +98,8 @@ final class LostJournalSystemIT {
     @CsvSource({"0, true", "1048576, false"})
     void adoptsAClusterOfTheFirstRelease(long rpoBytes, boolean primaryIsLost) throws Exception {
         var defaults = ClusterSettings.defaults();
-        try (var lab = Lab.build(releasedJar(), NET, defaults.withRtoAndRpo(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
+        try (var lab =
+                Lab.build(releasedJar(), NET, defaults.withRtoAndRpo(defaults.rto(), rpoBytes), 3, time, _ -> {})) {
             createTable(lab);
             switchOver(lab);
             var primary = primary(lab);
@@ -173,7 +173,10 @@ final class LostJournalSystemIT {
                     "the kept commit",
                     () -> latest.ask("select count(*) from later").equals(Optional.of("1")));
             matriarch(lab, "failover", cluster, "--force", "--candidate", latest.toString());
-            await(lab, "a healthy cluster", () -> lab.isHealthy() && primary(lab).equals(latest));
+            await(
+                    lab,
+                    "a healthy cluster",
+                    () -> lab.isHealthy() && primary(lab).equals(latest));
             assertThat(lab.hosts())
                     .allMatch(host -> host.ask("select count(*) from later").equals(Optional.of("1")));
             System.out.println(matriarch(lab, "events", cluster));

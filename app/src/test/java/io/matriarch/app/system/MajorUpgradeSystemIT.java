@@ -1,6 +1,5 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.installation.Programs;

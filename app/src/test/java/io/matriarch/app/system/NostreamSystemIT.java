@@ -1,6 +1,5 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -21,7 +20,8 @@ final class NostreamSystemIT {
     @Test
     void followsThroughTheArchiveUntilTheTagIsRemoved() throws Exception {
         try (var ops = new OperatedLab(
-                new LabNetwork("mxns", "10.97.83"), ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0))) {
+                new LabNetwork("mxns", "10.97.83"),
+                ClusterSettings.defaults().withRtoAndRpo(Duration.ofSeconds(30), 0))) {
             var repository = Files.createDirectory(OperatedLab.FILES.root().resolve("repository"));
             Files.setPosixFilePermissions(repository, PosixFilePermissions.fromString("rwxrwxrwx"));
             ops.redeclare(

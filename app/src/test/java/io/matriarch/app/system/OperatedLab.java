@@ -1,13 +1,12 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.OrchestratorProcess;
 import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.installation.WorkDirectory;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;

@@ -1,12 +1,11 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.matriarch.simulator.installation.Programs;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.lab.LabNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,17 +1,16 @@
 package io.matriarch.app.system;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.OrchestratorProcess;
-import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.PasswordChange;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.OrchestratorProcess;
+import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;

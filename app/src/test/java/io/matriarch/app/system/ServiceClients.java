@@ -1,6 +1,5 @@
 package io.matriarch.app.system;
 
-
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -1,12 +1,11 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.app.system.ServiceClients.Failure;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;

@@ -1,6 +1,5 @@
 package io.matriarch.app.system;
 
-
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;

@@ -1,13 +1,12 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.orchestrator.tls.Pem;
 import io.matriarch.simulator.installation.OrchestratorProcess;
 import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
-import io.matriarch.orchestrator.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

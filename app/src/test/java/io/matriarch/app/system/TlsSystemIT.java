@@ -1,16 +1,15 @@
 package io.matriarch.app.system;
 
-
 import static io.matriarch.app.system.TlsLab.FILES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.orchestrator.tls.CertificateAuthority;
+import io.matriarch.orchestrator.tls.Pem;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
-import io.matriarch.orchestrator.tls.CertificateAuthority;
-import io.matriarch.orchestrator.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

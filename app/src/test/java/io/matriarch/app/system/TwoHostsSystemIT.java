@@ -1,13 +1,12 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
@@ -31,7 +30,11 @@ final class TwoHostsSystemIT {
     void writesSurviveTheLossOfEitherHostAndNoneIsLost() throws Exception {
         var defaults = ClusterSettings.defaults();
         try (var lab = Lab.build(
-                new LabNetwork("mxtw", "10.97.71"), defaults.withRtoAndRpo(defaults.rto(), 0), 2, RealTime.real(), _ -> {})) {
+                new LabNetwork("mxtw", "10.97.71"),
+                defaults.withRtoAndRpo(defaults.rto(), 0),
+                2,
+                RealTime.real(),
+                _ -> {})) {
             try {
                 prepare(lab);
                 try (var ledger = new WriteLedger(lab)) {

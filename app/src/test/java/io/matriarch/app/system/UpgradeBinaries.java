@@ -1,6 +1,5 @@
 package io.matriarch.app.system;
 
-
 import io.matriarch.simulator.installation.WorkDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,13 +1,12 @@
 package io.matriarch.app.system;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.NodeProcesses;
 import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
@@ -110,7 +109,8 @@ final class UpgradeSystemIT {
         assertThat(lab.hosts().stream().map(UpgradeSystemIT::agentInCharge)).isEqualTo(oldIds);
         assertThat(postmasterStartTimes(lab)).isEqualTo(started);
         assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
-        assertThat(primary.ask("create table kept as select generate_series(1, 1000) n")).isPresent();
+        assertThat(primary.ask("create table kept as select generate_series(1, 1000) n"))
+                .isPresent();
 
         // This host is out of reach during the upgrade, so its agent goes on running.
         var absent = lab.hosts().getLast();
@@ -132,7 +132,8 @@ final class UpgradeSystemIT {
                 .isTrue();
         assertThat(time.await(LIMIT, () -> lab.isHealthy() && isServed(lab))).isTrue();
         assertThat(lab.hosts())
-                .allSatisfy(host -> assertThat(host.ask("select count(*) from kept")).contains("1000"));
+                .allSatisfy(host ->
+                        assertThat(host.ask("select count(*) from kept")).contains("1000"));
         assertThat(lab.api().verify().holds()).isTrue();
     }
 

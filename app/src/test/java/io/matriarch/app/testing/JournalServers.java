@@ -1,6 +1,5 @@
 package io.matriarch.app.testing;
 
-
 /** Replicated PostgreSQL servers that hold a journal. */
 public interface JournalServers {
 

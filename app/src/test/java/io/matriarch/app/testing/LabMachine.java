@@ -1,6 +1,5 @@
 package io.matriarch.app.testing;
 
-
 import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.lab.LabNetwork;
 import java.util.List;

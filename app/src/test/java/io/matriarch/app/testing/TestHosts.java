@@ -1,6 +1,5 @@
 package io.matriarch.app.testing;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

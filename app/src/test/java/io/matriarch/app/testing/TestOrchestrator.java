@@ -1,9 +1,8 @@
 package io.matriarch.app.testing;
 
-
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.simulator.installation.OrchestratorApi;
 import io.matriarch.simulator.installation.OrchestratorProcess;
-import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -1,6 +1,5 @@
 package io.matriarch.app.testing;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;

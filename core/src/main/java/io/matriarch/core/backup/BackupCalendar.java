@@ -1,21 +1,20 @@
 package io.matriarch.core.backup;
 
-
-import io.matriarch.core.time.Crontab;
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.job.DrillHistory;
 import io.matriarch.core.job.JobOperation;
+import io.matriarch.core.time.Crontab;
+import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.backup.BackupSchedule;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
-import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.BackupSchedule;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,7 +41,8 @@ public record BackupCalendar(CommandDecider decider, Instant backupsAt, Instant 
 
     /** A time that the clock has jumped over is still due. */
     public BackupCalendar afterCorrection(Duration by) {
-        return new BackupCalendar(decider, backupsAt, orderedAt.equals(Instant.MIN) ? orderedAt : orderedAt.plus(by), drillsAt);
+        return new BackupCalendar(
+                decider, backupsAt, orderedAt.equals(Instant.MIN) ? orderedAt : orderedAt.plus(by), drillsAt);
     }
 
     /** What is refused because another operation runs stays due. */
@@ -76,8 +76,7 @@ public record BackupCalendar(CommandDecider decider, Instant backupsAt, Instant 
         return BackupTimes.due(state, context.observations(), backupsAt, orderedAt, now)
                 .or(() -> needed.map(_ -> BackupType.INCR))
                 .map(ClusterCommand.Backup::new)
-                .map(command -> needed.map(
-                                why -> decider.decideAutomatic(context, command, why))
+                .map(command -> needed.map(why -> decider.decideAutomatic(context, command, why))
                         .orElseGet(() -> decider.decide(context, command)));
     }
 

@@ -1,16 +1,15 @@
 package io.matriarch.core.backup;
 
-
-import io.matriarch.core.time.Crontab;
 import io.matriarch.core.observation.HostAge;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.time.Crontab;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.backup.BackupSchedule.Entry;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -37,13 +36,15 @@ final class BackupTimes {
      * @param last up to when the declared times have been checked
      * @param ordered when the calendar last started a backup
      */
-    static Optional<BackupType> due(ClusterState state, Observations observations, Instant last, Instant ordered, Instant now) {
+    static Optional<BackupType> due(
+            ClusterState state, Observations observations, Instant last, Instant ordered, Instant now) {
         var declared = state.settings().sidecars().backups();
         if (declared.isEmpty() || state.leader().isEmpty() || state.isStandby()) {
             return Optional.empty();
         }
         var leader = state.leader().get();
-        var archive = observations.node(leader.instance())
+        var archive = observations
+                .node(leader.instance())
                 .currentReport()
                 .flatMap(AgentReport::archive)
                 .filter(_ -> !hasDamagedBackups(observations.node(leader.instance())));

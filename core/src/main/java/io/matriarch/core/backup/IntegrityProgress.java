@@ -1,13 +1,12 @@
 package io.matriarch.core.backup;
 
-
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.job.JobOperation;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
-import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.JobEvents.PageDamageChanged;
 import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
+import io.matriarch.protocol.event.JobEvents.PageDamageChanged;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,9 +40,7 @@ public final class IntegrityProgress {
     }
 
     public static List<ClusterEvent> ofJobs(DecisionContext context) {
-        return JobOperation.in(context)
-                .flatMap(job -> job.event().stream())
-                .toList();
+        return JobOperation.in(context).flatMap(job -> job.event().stream()).toList();
     }
 
     private static boolean isRecorded(ClusterState state, ArchiveHealth.Gap gap) {

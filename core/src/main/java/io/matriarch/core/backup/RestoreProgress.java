@@ -1,20 +1,19 @@
 package io.matriarch.core.backup;
 
-
 import io.matriarch.core.catalog.CatalogDecisions;
 import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.failover.FailoverDecision;
 import io.matriarch.core.failover.FailoverPolicy;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.TaskEvents.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +60,8 @@ public final class RestoreProgress {
     }
 
     /** A reachable primary stops when it is told to. An unreachable one has to be fenced. */
-    private static Optional<String> unfenced(ClusterState state, Observations observations, InstanceId instance, Instant now) {
+    private static Optional<String> unfenced(
+            ClusterState state, Observations observations, InstanceId instance, Instant now) {
         return state.leader()
                 .filter(leader -> !leader.instance().equals(instance)
                         && !observations.node(leader.instance()).isAttached())

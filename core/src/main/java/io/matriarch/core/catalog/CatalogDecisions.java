@@ -1,19 +1,18 @@
 package io.matriarch.core.catalog;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.catalog.CatalogOrder.Cause;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.spec.CatalogFindings;
 import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.catalog.CatalogOrder.Cause;
-import io.matriarch.protocol.state.CatalogState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.CatalogState;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,11 +1,10 @@
 package io.matriarch.core.catalog;
 
-
 import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.wal.Destruction;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,22 +1,21 @@
 package io.matriarch.core.catalog;
 
-
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.catalog.CatalogReport;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
 import io.matriarch.protocol.event.CatalogEvents.CatalogRepaired;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.state.CatalogState;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,17 +62,20 @@ public final class CatalogProgress {
             return Optional.empty();
         }
         return state.leader()
-                .filter(leader ->
-                        server(observations, leader).filter(PostgresReport::isWritable).isPresent())
+                .filter(leader -> server(observations, leader)
+                        .filter(PostgresReport::isWritable)
+                        .isPresent())
                 .filter(leader -> !hasLaterEpoch(state, observations, leader))
-                .filter(leader -> progress(report(observations, leader), open.get()).isEmpty())
+                .filter(leader ->
+                        progress(report(observations, leader), open.get()).isEmpty())
                 .map(leader -> new ToAgent.ChangeCatalog(
                         open.get(), state.settingsOf(leader.instance()).databaseObjectsDigest()));
     }
 
     /** The journal is older than the cluster then, and the generation may have ended since. */
     private static boolean hasLaterEpoch(ClusterState state, Observations observations, Leadership leader) {
-        return observations.node(leader.instance())
+        return observations
+                .node(leader.instance())
                 .currentReport()
                 .filter(report -> state.epoch().isBefore(report.accepted()))
                 .isPresent();

@@ -2,21 +2,20 @@ package io.matriarch.core.cluster;
 
 import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.leadership.ChangeProgress;
-import io.matriarch.core.observation.ReportIntake;
-
 import io.matriarch.core.observation.CascadingReplication;
 import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.ReportIntake;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.agent.AgentOrders;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -58,8 +57,9 @@ public final class AgentReactions {
     private static boolean awaitsDemotedPrimary(ClusterState state, Observations observations, Instant now) {
         return state.change().orElse(null) instanceof LeadershipChange.Switchover switchover
                 && observations.node(switchover.from()).report().isEmpty()
-                && now.isBefore(
-                        observations.startedAt().plus(Timings.of(state.settings()).silence()));
+                && now.isBefore(observations
+                        .startedAt()
+                        .plus(Timings.of(state.settings()).silence()));
     }
 
     /**
@@ -70,7 +70,8 @@ public final class AgentReactions {
     }
 
     /** {@code seen} after a report that arrived through etcd. */
-    public static Observations reported(ClusterState state, Observations observations, AgentReport report, Instant now) {
+    public static Observations reported(
+            ClusterState state, Observations observations, AgentReport report, Instant now) {
         return ReportIntake.add(state, observations, report.instance(), report, now);
     }
 
@@ -90,8 +91,10 @@ public final class AgentReactions {
                 if (!ChangeProgress.isHeldBack(state, observations, id, now)) {
                     var last = Optional.ofNullable(assignments.get(id));
                     Assignments.of(state, id)
-                            .ifPresent(wanted ->
-                                    assignments.put(id, CascadingReplication.directUntilUpstreamStreams(state, wanted, last, observations)));
+                            .ifPresent(wanted -> assignments.put(
+                                    id,
+                                    CascadingReplication.directUntilUpstreamStreams(
+                                            state, wanted, last, observations)));
                     AgentTasks.work(state, observations, instance)
                             .filter(task ->
                                     task.work() == ToAgent.Work.RESTART || task.work() == ToAgent.Work.CHECKPOINT)

@@ -1,29 +1,28 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.instance.TaskOperation;
-import io.matriarch.core.observation.Streaming;
-
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.leadership.SwitchoverLease;
 import io.matriarch.core.drain.AwaitedReplay;
 import io.matriarch.core.drain.Drain;
 import io.matriarch.core.host.HostProgress;
-import io.matriarch.core.site.SiteProgress;
-import io.matriarch.core.upgrade.MajorUpgradeProgress;
+import io.matriarch.core.instance.TaskOperation;
+import io.matriarch.core.leadership.SwitchoverLease;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.Streaming;
+import io.matriarch.core.site.SiteProgress;
+import io.matriarch.core.upgrade.MajorUpgradeProgress;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.state.Removal;
+import io.matriarch.protocol.drain.DrainOrder;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.drain.DrainOrder;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.InstanceTask;
 import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Removal;
+import io.matriarch.protocol.state.SitePair;
 import java.util.Optional;
 
 /** The one-off task that each agent has to perform, derived from the state. */
@@ -35,7 +34,8 @@ public final class AgentTasks {
      * The task to perform on an instance, in the epoch of its assignment: an agent refuses a task of another epoch.
      * Data is deleted only after its server has stopped.
      */
-    public static Optional<ToAgent.Perform> work(ClusterState state, Observations observations, InstanceState instance) {
+    public static Optional<ToAgent.Perform> work(
+            ClusterState state, Observations observations, InstanceState instance) {
         var node = observations.node(instance.id());
         if (state.removal().isPresent()) {
             var removal = state.removal().get();
@@ -43,7 +43,8 @@ public final class AgentTasks {
         }
         return checkpointBeforeSwitch(state, instance.id())
                 .or(() -> instance.task().flatMap(task -> work(state, instance.id(), node, task)))
-                .filter(work -> mayBegin(DecisionContext.preview(state, observations, observations.startedAt()), instance.id(), work));
+                .filter(work -> mayBegin(
+                        DecisionContext.preview(state, observations, observations.startedAt()), instance.id(), work));
     }
 
     /** The checkpoint follows the prewarming, so that little is written after it. */

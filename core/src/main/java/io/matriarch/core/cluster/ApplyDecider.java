@@ -1,32 +1,31 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.leadership.Promotion;
-
+import io.matriarch.core.catalog.CatalogDecisions;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.catalog.CatalogDecisions;
 import io.matriarch.core.etcd.EtcdMoveOperation;
 import io.matriarch.core.journal.JournalGap;
-import io.matriarch.core.rollout.RolloutProgress;
+import io.matriarch.core.leadership.Promotion;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.state.Rollout;
+import io.matriarch.core.rollout.RolloutProgress;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
-import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.ParameterChange;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Rollout;
+import io.matriarch.protocol.state.SitePair;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +70,8 @@ public record ApplyDecider(ClusterState state, Observations observations, Instan
             contradictions.add(
                     "%1$s has data of its own, so it cannot become a standby cluster of %2$s; take pg_upstream out of the inventory. To replace its data by a copy of %2$s, and lose every row that only %1$s has, run `matriarch remove %1$s --delete-data` first"
                             .formatted(
-                                    state.name(), settings.databaseSettings().upstream().get()));
+                                    state.name(),
+                                    settings.databaseSettings().upstream().get()));
         }
         if (!contradictions.isEmpty()) {
             return new Decision.Refused(new Refusal.Contradiction(contradictions));
@@ -82,10 +82,12 @@ public record ApplyDecider(ClusterState state, Observations observations, Instan
         }
         CatalogDecisions.onApply(state, settings, spec, now).ifPresent(events::add);
         spec.etcdDestination()
-                .ifPresent(to -> events.add(EtcdMoveOperation.start(new DecisionContext(state, observations, now, ids), to)));
+                .ifPresent(to ->
+                        events.add(EtcdMoveOperation.start(new DecisionContext(state, observations, now, ids), to)));
         var rollout = rollout(after(events), events);
         var next = after(events);
-        var promotion = Promotion.event(next, observations, now, ids).filter(_ -> !JournalGap.exists(state, observations));
+        var promotion =
+                Promotion.event(next, observations, now, ids).filter(_ -> !JournalGap.exists(state, observations));
         promotion.ifPresent(events::add);
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
     }

@@ -1,34 +1,33 @@
 package io.matriarch.core.cluster;
 
+import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.leadership.CandidateReplay;
-import io.matriarch.core.upgrade.UpgradeOrders;
-
 import io.matriarch.core.leadership.Promotion;
 import io.matriarch.core.observation.CascadingReplication;
-import io.matriarch.core.failover.FailoverPolicy;
+import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Quorum;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.TimelineNumbers;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.RecordedHistory;
-import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteSwitch;
-import io.matriarch.protocol.state.DeadlineWaiver;
-import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.DeadlineWaiver;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.state.TimelineNumbers;
+import io.matriarch.protocol.state.Zones;
+import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.wal.RecordedHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -222,7 +221,10 @@ public final class Assignments {
                         change.epoch(),
                         false,
                         Optional.of(end),
-                        quorum(Zones.of(state).afterSwitchover(change.from(), change.to()), Optional.empty(), allWalUpTo),
+                        quorum(
+                                Zones.of(state).afterSwitchover(change.from(), change.to()),
+                                Optional.empty(),
+                                allWalUpTo),
                         Optional.empty())
                 : next.withSharedWal(allWalUpTo);
     }
@@ -253,7 +255,8 @@ public final class Assignments {
                         Optional.empty(),
                         state.upstream(),
                         leastTimeline())
-                .withHistory(state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(discardedWal())) : history)
+                .withHistory(
+                        state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(discardedWal())) : history)
                 .withSite(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
     }
 

@@ -1,13 +1,12 @@
 package io.matriarch.core.cluster;
 
-
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.HostAge;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.event.JournalEvents.ClockCorrected;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.state.CatalogState;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -30,13 +29,15 @@ public final class ClockWatch {
     /** @param gap how far the wall clock is ahead of the actor's */
     public Optional<ClockCorrected> correction(DecisionContext context, Duration gap) {
         var state = context.state();
-        var primary = state.leader().flatMap(leader -> HostAge.of(context.observations().node(leader.instance())));
+        var primary = state.leader()
+                .flatMap(leader -> HostAge.of(context.observations().node(leader.instance())));
         if (primary.filter(host -> host.agreesAfter(Duration.ZERO)).isPresent()) {
             lastTrueTimeline = timeline(state);
         }
         if (gap.abs().compareTo(NOTICEABLE) < 0
                 || isBusy(state)
-                || (primary.isEmpty() && !context.hasLasted(context.observations().startedAt(), FIRST_REPORT))) {
+                || (primary.isEmpty()
+                        && !context.hasLasted(context.observations().startedAt(), FIRST_REPORT))) {
             return Optional.empty();
         }
         return Optional.of(new ClockCorrected(

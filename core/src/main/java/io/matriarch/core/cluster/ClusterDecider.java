@@ -1,40 +1,39 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.handover.HandoverCommands;
-import io.matriarch.core.leadership.FirstWrite;
-import io.matriarch.core.leadership.PauseDecider;
-import io.matriarch.core.rollout.Scheduling;
-
-import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.core.backup.StanzaTakeover;
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Requested;
-import io.matriarch.core.backup.StanzaTakeover;
-import io.matriarch.core.leadership.LeaderDecider;
-import io.matriarch.core.instance.TaskDecider;
 import io.matriarch.core.drain.Drain;
+import io.matriarch.core.failover.RecordedInputs;
+import io.matriarch.core.handover.HandoverCommands;
 import io.matriarch.core.host.HostDecider;
+import io.matriarch.core.instance.TaskDecider;
 import io.matriarch.core.job.JobDecider;
+import io.matriarch.core.leadership.FirstWrite;
+import io.matriarch.core.leadership.LeaderDecider;
+import io.matriarch.core.leadership.PauseDecider;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.plan.Guards;
 import io.matriarch.core.rollout.RestartPlanner;
+import io.matriarch.core.rollout.Scheduling;
 import io.matriarch.core.rotation.RotationProgress;
 import io.matriarch.core.site.SiteDecider;
 import io.matriarch.core.upgrade.MajorUpgradeDecider;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.core.failover.RecordedInputs;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +47,8 @@ public final class ClusterDecider {
     public static final CommandDecider RULES = new CommandDecider() {
         @Override
         public Decision decide(DecisionContext context, ClusterCommand command) {
-            return ClusterDecider.decide(context.state(), command, context.observations(), context.now(), context.ids());
+            return ClusterDecider.decide(
+                    context.state(), command, context.observations(), context.now(), context.ids());
         }
 
         @Override
@@ -192,10 +192,8 @@ public final class ClusterDecider {
             case ClusterCommand.Backup c -> StanzaTakeover.of(state, c, tasks().backup(c.type()), now);
             case ClusterCommand.Restore c -> tasks().restore(c);
             case ClusterCommand.StartJob c -> new JobDecider(context, c).decide();
-            case ClusterCommand.Site c ->
-                new SiteDecider(context).decide(c.request());
-            case ClusterCommand.Host c ->
-                new HostDecider(context, RULES, c.instance()).decide(c.request());
+            case ClusterCommand.Site c -> new SiteDecider(context).decide(c.request());
+            case ClusterCommand.Host c -> new HostDecider(context, RULES, c.instance()).decide(c.request());
             case ClusterCommand.Rotate c -> RotationProgress.start(state, observations, now, ids);
             case ClusterCommand.Abort c -> RunningOperations.abort(context, c);
         };
@@ -213,7 +211,8 @@ public final class ClusterDecider {
 
     private Decision withInputs(Decision decision, DecisionInputs.Request request) {
         return decision instanceof Decision.Accepted(var operation, var events)
-                ? new Decision.Accepted(operation, RecordedInputs.addTo(events, state, observations, Optional.of(request)))
+                ? new Decision.Accepted(
+                        operation, RecordedInputs.addTo(events, state, observations, Optional.of(request)))
                 : decision;
     }
 

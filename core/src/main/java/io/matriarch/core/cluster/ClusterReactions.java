@@ -1,61 +1,60 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Reaction;
-import io.matriarch.core.disk.DiskFullSwitchover;
-import io.matriarch.core.instance.HealthProgress;
-import io.matriarch.core.instance.RebuildProgress;
-import io.matriarch.core.instance.RemovalProgress;
-import io.matriarch.core.instance.TaskProgress;
-import io.matriarch.core.leadership.ChangeProgress;
-import io.matriarch.core.leadership.ClosedPrimarySwitchover;
-import io.matriarch.core.leadership.DamagedPrimary;
-import io.matriarch.core.leadership.FirstWrite;
-import io.matriarch.core.replication.SyncStandbyChoice;
-import io.matriarch.core.rollout.Scheduling;
-
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.backup.IntegrityProgress;
 import io.matriarch.core.catalog.CatalogProgress;
-import io.matriarch.core.leadership.Promotion;
 import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.core.replication.MembershipProgress;
-import io.matriarch.core.host.HostProgress;
-import io.matriarch.core.journal.JournalRecovery;
-import io.matriarch.core.journal.FoundCluster;
-import io.matriarch.core.rollout.RolloutOperation;
-import io.matriarch.core.rollout.RolloutProgress;
-import io.matriarch.core.rotation.RotationProgress;
-import io.matriarch.core.site.SiteProgress;
-import io.matriarch.core.replication.ConsumerProgress;
-import io.matriarch.core.upgrade.MajorUpgradeProgress;
+import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Reaction;
+import io.matriarch.core.disk.DiskFullSwitchover;
 import io.matriarch.core.failover.Assessment;
 import io.matriarch.core.failover.FailoverDecision;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.failover.LeaderCondition;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.failover.RecordedInputs;
-import io.matriarch.core.observation.Timings;
+import io.matriarch.core.host.HostProgress;
+import io.matriarch.core.instance.HealthProgress;
+import io.matriarch.core.instance.RebuildProgress;
+import io.matriarch.core.instance.RemovalProgress;
+import io.matriarch.core.instance.TaskProgress;
+import io.matriarch.core.journal.FoundCluster;
+import io.matriarch.core.journal.JournalRecovery;
+import io.matriarch.core.leadership.ChangeProgress;
+import io.matriarch.core.leadership.ClosedPrimarySwitchover;
+import io.matriarch.core.leadership.DamagedPrimary;
+import io.matriarch.core.leadership.FirstWrite;
+import io.matriarch.core.leadership.Promotion;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.core.replication.ConsumerProgress;
+import io.matriarch.core.replication.MembershipProgress;
+import io.matriarch.core.replication.SyncStandbyChoice;
+import io.matriarch.core.rollout.RolloutOperation;
+import io.matriarch.core.rollout.RolloutProgress;
+import io.matriarch.core.rollout.Scheduling;
+import io.matriarch.core.rotation.RotationProgress;
+import io.matriarch.core.site.SiteProgress;
+import io.matriarch.core.upgrade.MajorUpgradeProgress;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -125,16 +124,15 @@ public final class ClusterReactions {
     /** The next step of an agent that holds the decider key. */
     static Reaction failoverAndRejoin(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
         var context = new DecisionContext(state, observations, now, ids);
-        return ofSite(context, SiteProgress::urgent)
-                .orElseGet(() -> new ClusterReactions(context, true).react());
+        return ofSite(context, SiteProgress::urgent).orElseGet(() -> new ClusterReactions(context, true).react());
     }
 
-    private static Optional<Reaction> ofSite(DecisionContext context,
-            Function<SiteProgress, List<ClusterEvent>> step) {
+    private static Optional<Reaction> ofSite(DecisionContext context, Function<SiteProgress, List<ClusterEvent>> step) {
         return SiteProgress.concerns(context.state())
                 ? Optional.of(step.apply(new SiteProgress(context)))
                         .filter(events -> !events.isEmpty())
-                        .map(events -> new Reaction(FirstWrite.superseding(context.state(), events, context.now()), new TreeSet<>()))
+                        .map(events -> new Reaction(
+                                FirstWrite.superseding(context.state(), events, context.now()), new TreeSet<>()))
                 : Optional.empty();
     }
 
@@ -149,8 +147,9 @@ public final class ClusterReactions {
 
     private Reaction react() {
         if (state.change().isPresent()) {
-            var progress =
-                    ChangeProgress.of(state, observations, now, state.change().get()).react();
+            var progress = ChangeProgress.of(
+                            state, observations, now, state.change().get())
+                    .react();
             return progress.events().isEmpty()
                     ? standbysBeforeSwitchover().map(Reaction::of).orElseGet(() -> withTasks(progress))
                     : withSuspicion(progress);
@@ -207,15 +206,13 @@ public final class ClusterReactions {
             return new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
         }
         return new FoundCluster(state, observations, now).silent().isEmpty()
-                ? JournalRecovery.bootstrapOf(context)
-                        .map(Reaction::of)
-                        .orElseGet(Reaction::none)
+                ? JournalRecovery.bootstrapOf(context).map(Reaction::of).orElseGet(Reaction::none)
                 : Reaction.none();
     }
 
     private Reaction withLeader(Leadership leader) {
-        var recorded =
-                SyncStandbyChoice.fromEtcd(state, leader, observations, now).or(() -> HostProgress.software(state, observations, now));
+        var recorded = SyncStandbyChoice.fromEtcd(state, leader, observations, now)
+                .or(() -> HostProgress.software(state, observations, now));
         if (recorded.isPresent()) {
             return Reaction.of(recorded.get());
         }
@@ -299,7 +296,8 @@ public final class ClusterReactions {
      * it.
      */
     private boolean awaitsTimeline(Leadership leader) {
-        return observations.node(leader.instance())
+        return observations
+                .node(leader.instance())
                 .postgres()
                 .filter(server -> server.isWritable() && server.timeline().isEmpty())
                 .isPresent();
@@ -307,7 +305,8 @@ public final class ClusterReactions {
 
     /** The primary's timeline, if it is not the journal's because its promotion was not reported. */
     private Optional<Timeline> unknownTimeline(Leadership leader) {
-        return observations.node(leader.instance())
+        return observations
+                .node(leader.instance())
                 .postgres()
                 .flatMap(PostgresReport::timeline)
                 .filter(timeline -> !timeline.equals(leader.timeline()));

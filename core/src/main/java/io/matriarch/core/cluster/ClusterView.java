@@ -1,19 +1,18 @@
 package io.matriarch.core.cluster;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.RecordedObservations;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -106,7 +105,8 @@ public record ClusterView(
     private DecisionContext context(Instant now, SortedMap<InstanceId, ArchiveReport> backups) {
         return live.map(inputs -> DecisionContext.preview(
                         state,
-                        RecordedObservations.restore(inputs.observed(), inputs.clients().orElseGet(TreeMap::new), backups),
+                        RecordedObservations.restore(
+                                inputs.observed(), inputs.clients().orElseGet(TreeMap::new), backups),
                         inputs.at()))
                 .orElseGet(() -> DecisionContext.preview(state, Observations.none(now), now));
     }

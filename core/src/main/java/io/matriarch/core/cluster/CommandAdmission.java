@@ -1,20 +1,19 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.leadership.LeaderChangeOperation;
-
 import io.matriarch.core.decision.Admission;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
-import io.matriarch.core.decision.Requested;
 import io.matriarch.core.decision.OperationEndings;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.core.decision.Requested;
+import io.matriarch.core.leadership.LeaderChangeOperation;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

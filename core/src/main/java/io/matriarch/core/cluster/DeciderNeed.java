@@ -1,20 +1,19 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.replication.SyncStandbyChoice;
-
-import io.matriarch.core.observation.StandbyCondition;
-import io.matriarch.core.host.HostProgress;
 import io.matriarch.core.failover.LeaderCondition;
-import io.matriarch.core.observation.Timings;
+import io.matriarch.core.host.HostProgress;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.observation.StandbyCondition;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.core.replication.SyncStandbyChoice;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
 import java.util.SortedSet;
 

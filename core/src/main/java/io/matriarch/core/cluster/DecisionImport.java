@@ -1,27 +1,26 @@
 package io.matriarch.core.cluster;
 
 import io.matriarch.core.leadership.FirstWrite;
-
 import io.matriarch.protocol.agent.LoggedDecision;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.LogPosition;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchEnded;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.LogPosition;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.member.TaskKind;
-import io.matriarch.protocol.state.SettledDecisions;
 import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.SettledDecisions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,21 +1,20 @@
 package io.matriarch.core.cluster;
 
-
-import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.Operation;
 import io.matriarch.core.backup.BackupCalendar;
 import io.matriarch.core.catalog.CatalogProgress;
 import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Operation;
 import io.matriarch.core.job.JobAssignments;
 import io.matriarch.core.journal.JournalGap;
-import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.FreeSpace;
+import io.matriarch.core.observation.NodeView;
+import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.report.ClosedPrimary;
-import io.matriarch.protocol.state.CatalogState;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.state.CatalogState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

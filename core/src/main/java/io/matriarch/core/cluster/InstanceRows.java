@@ -1,39 +1,38 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.disk.DiskFullSwitchover;
-import io.matriarch.core.observation.Streaming;
-
 import io.matriarch.core.cluster.ClusterView.Row;
-import io.matriarch.core.observation.StandbyCondition;
-import io.matriarch.core.observation.Versions;
+import io.matriarch.core.disk.DiskFullSwitchover;
 import io.matriarch.core.journal.JournalRecovery;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.Timings;
+import io.matriarch.core.observation.StandbyCondition;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.observation.Streaming;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.core.observation.Versions;
+import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.backup.ArchiveHealth;
-import io.matriarch.protocol.catalog.CatalogReport;
-import io.matriarch.protocol.report.Condition;
-import io.matriarch.protocol.disk.DiskReport;
-import io.matriarch.protocol.host.HostWork;
-import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.protocol.report.FrozenPrimary;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.FrozenPrimary;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,8 +56,8 @@ public final class InstanceRows {
         var obstacle = JournalRecovery.obstacle(state, observations, lastReportAt.orElse(observations.startedAt()));
         return state.instances().values().stream()
                 .map(instance -> row(state, observations, instance))
-                .map(row ->
-                        obstacle.map(why -> unmanaged(state, observations, row, why)).orElse(row))
+                .map(row -> obstacle.map(why -> unmanaged(state, observations, row, why))
+                        .orElse(row))
                 .toList();
     }
 
@@ -79,7 +78,8 @@ public final class InstanceRows {
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> observations.node(id)
+                .forEach(id -> observations
+                        .node(id)
                         .currentReport()
                         .map(AgentReport::postgres)
                         .flatMap(PostgresReport::parameters)
@@ -107,7 +107,9 @@ public final class InstanceRows {
                                                 .filter(work -> work.phase() != HostWork.Phase.ENDED)
                                                 .map(HostWork::words)
                                                 .orElse(""),
-                                        new HostEligibility(state, instance).finding().orElse(""),
+                                        new HostEligibility(state, instance)
+                                                .finding()
+                                                .orElse(""),
                                         DiskFullSwitchover.space(node)
                                                         .filter(DiskReport::refusesWrites)
                                                         .isPresent()
@@ -119,8 +121,8 @@ public final class InstanceRows {
                                                 .orElse(""),
                                         instance.spec().role() == DeclaredRole.PRIMARY
                                                 ? node.reportedAt()
-                                                        .flatMap(
-                                                                at -> JournalRecovery.beforeBootstrap(state, observations, at))
+                                                        .flatMap(at -> JournalRecovery.beforeBootstrap(
+                                                                state, observations, at))
                                                         .orElse("")
                                                 : "",
                                         note(state, node).orElseGet(() -> roleNote(state, instance)),
@@ -159,7 +161,8 @@ public final class InstanceRows {
         if (!state.isQuorum() || SyncPolicy.of(state.settings()).strict()) {
             return "";
         }
-        return observations.key()
+        return observations
+                .key()
                 .standbys()
                 .map(StoredStandbys::record)
                 .filter(record -> record.inForce().contains(StandbySet.NONE))
@@ -205,7 +208,8 @@ public final class InstanceRows {
                         .isPresent();
     }
 
-    private static String stateName(ClusterState state, Observations observations, InstanceState instance, NodeView node) {
+    private static String stateName(
+            ClusterState state, Observations observations, InstanceState instance, NodeView node) {
         if (!node.isAttached()) {
             return node.report().isPresent() ? "unreachable" : "connecting";
         }
@@ -231,8 +235,8 @@ public final class InstanceRows {
     }
 
     private static Optional<Long> lag(ClusterState state, Observations observations, NodeView node) {
-        Optional<Lsn> end =
-                state.leader().flatMap(leader -> observations.node(leader.instance()).position());
+        Optional<Lsn> end = state.leader()
+                .flatMap(leader -> observations.node(leader.instance()).position());
         return end.flatMap(lsn -> node.position().map(lsn::bytesAheadOf));
     }
 

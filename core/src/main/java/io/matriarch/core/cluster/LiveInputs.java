@@ -1,21 +1,20 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.disk.DiskFullSwitchover;
-
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.disk.DiskFullSwitchover;
 import io.matriarch.core.observation.HostAge;
-import io.matriarch.core.site.SiteStatus;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.RecordedObservations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.core.site.SiteStatus;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.evidence.Observed;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.protocol.drain.ClientsReport;
+import io.matriarch.protocol.evidence.Observed;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -56,15 +55,21 @@ public record LiveInputs(
 
     public static LiveInputs of(ClusterState state, Observations observations, Instant now, Optional<Refusal> refusal) {
         var disks = new TreeMap<InstanceId, DiskReport>();
-        state.instances().keySet().forEach(id -> DiskFullSwitchover.space(observations.node(id)).ifPresent(space -> disks.put(id, space)));
+        state.instances()
+                .keySet()
+                .forEach(
+                        id -> DiskFullSwitchover.space(observations.node(id)).ifPresent(space -> disks.put(id, space)));
         var clients = new TreeMap<InstanceId, ClientsReport>();
-        observations.nodes()
-                .forEach((id, node) ->
-                        node.currentReport().flatMap(AgentReport::clients).ifPresent(report -> clients.put(id, report)));
+        observations
+                .nodes()
+                .forEach((id, node) -> node.currentReport()
+                        .flatMap(AgentReport::clients)
+                        .ifPresent(report -> clients.put(id, report)));
         var ages = new TreeMap<InstanceId, HostAge>();
         observations.nodes().forEach((id, node) -> HostAge.of(node).ifPresent(age -> ages.put(id, age)));
         var reported = new TreeMap<InstanceId, List<Condition>>();
-        observations.nodes()
+        observations
+                .nodes()
                 .forEach((id, node) -> node.currentReport()
                         .map(Condition::in)
                         .filter(all -> !all.isEmpty())

@@ -1,13 +1,12 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Plan;
-import io.matriarch.core.plan.Planner;
-
-import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Plan;
+import io.matriarch.core.plan.Planner;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.util.List;
@@ -29,13 +28,12 @@ public record PlannedDecision(
         }
         var agreed = request.options().agreed();
         try {
-            var plan = Planner.of(ClusterDecider.RULES, context.asPreview(),
-request.command(),
-                    accepted.events());
+            var plan = Planner.of(ClusterDecider.RULES, context.asPreview(), request.command(), accepted.events());
             var checked = agreed.flatMap(plan::beyond)
                     .<Decision>map(Decision.Refused::new)
                     .orElse(decision);
-            return new PlannedDecision(request,
+            return new PlannedDecision(
+                    request,
                     checked,
                     Optional.of(plan).filter(_ -> checked instanceof Decision.Accepted),
                     Optional.empty());
@@ -44,7 +42,8 @@ request.command(),
                     List.of(
                             "an internal error keeps the plan from being made; see the server's log. With --yes the command runs without one"));
             var needsPlan = agreed.isPresent() || request.dryRun();
-            return new PlannedDecision(request, needsPlan ? new Decision.Refused(refusal) : decision, Optional.empty(), Optional.of(bug));
+            return new PlannedDecision(
+                    request, needsPlan ? new Decision.Refused(refusal) : decision, Optional.empty(), Optional.of(bug));
         }
     }
 

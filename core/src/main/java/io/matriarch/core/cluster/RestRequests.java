@@ -1,21 +1,20 @@
 package io.matriarch.core.cluster;
 
 import io.matriarch.core.decision.CommandAnswer;
-
 import io.matriarch.core.rollout.MaintenanceDecider;
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,34 +1,33 @@
 package io.matriarch.core.cluster;
 
 import io.matriarch.core.decision.Decision;
-import io.matriarch.core.instance.RemovalOperation;
-import io.matriarch.core.instance.TaskOperation;
-import io.matriarch.core.journal.OutdatedJournalOperation;
-import io.matriarch.core.leadership.LeaderChangeOperation;
-import io.matriarch.core.leadership.PendingFailover;
-import io.matriarch.core.replication.CommitWait;
-import io.matriarch.core.rollout.ScheduledOperation;
-
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Exit;
+import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.decision.OperationStatus;
 import io.matriarch.core.decision.Requested;
-import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.etcd.EtcdMoveOperation;
 import io.matriarch.core.handover.HandoverOperation;
 import io.matriarch.core.host.HostOperation;
+import io.matriarch.core.instance.RemovalOperation;
+import io.matriarch.core.instance.TaskOperation;
 import io.matriarch.core.job.JobOperation;
+import io.matriarch.core.journal.OutdatedJournalOperation;
+import io.matriarch.core.leadership.LeaderChangeOperation;
+import io.matriarch.core.leadership.PendingFailover;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.replication.CommitWait;
 import io.matriarch.core.rollout.RolloutOperation;
+import io.matriarch.core.rollout.ScheduledOperation;
 import io.matriarch.core.rotation.RotationOperation;
 import io.matriarch.core.site.SiteOperation;
 import io.matriarch.core.upgrade.UpgradeOperation;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +82,8 @@ public final class RunningOperations {
 
     /** Why the admission table refuses a command of that row, by the operations that the state alone shows. */
     public static Optional<Refusal> refusal(ClusterState state, Requested requested) {
-        return CommandAdmission.refusal(DecisionContext.preview(state, Observations.none(Instant.EPOCH), Instant.EPOCH), requested, _ -> true);
+        return CommandAdmission.refusal(
+                DecisionContext.preview(state, Observations.none(Instant.EPOCH), Instant.EPOCH), requested, _ -> true);
     }
 
     /** The ids of the operations that the state alone shows. */
@@ -138,8 +138,7 @@ public final class RunningOperations {
     }
 
     private static boolean isAccepted(DecisionContext context, Exit exit) {
-        return ClusterDecider.RULES.decide(context, exit.command())
-                instanceof Decision.Accepted;
+        return ClusterDecider.RULES.decide(context, exit.command()) instanceof Decision.Accepted;
     }
 
     /** What an outdated journal says about other operations may no longer be true. */

@@ -1,6 +1,5 @@
 package io.matriarch.core.decision;
 
-
 /** The admission table: what becomes of a command while an operation runs. No switch has a default, so a missing pair does not compile. */
 public enum Admission {
     /** The command is decided on its own preconditions. */

@@ -1,19 +1,18 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.core.observation.StandbyCondition;
-
 import io.matriarch.core.failover.LeaderCondition;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.observation.StandbyCondition;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.state.PasswordRotation;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.state.PasswordRotation;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,7 +32,8 @@ public final class ClusterCondition {
         for (var instance : state.instances().values()) {
             var healthy = state.isLedBy(instance.id())
                     ? isHealthyPrimary(state, observations.node(instance.id()))
-                    : instance.membership() == Membership.JOINED && StandbyCondition.isAsDeclared(state, observations, instance);
+                    : instance.membership() == Membership.JOINED
+                            && StandbyCondition.isAsDeclared(state, observations, instance);
             if (!healthy
                     || instance.task().isPresent()
                     || instance.hostOrNone().phase().isOutOfService()) {
@@ -56,8 +56,8 @@ public final class ClusterCondition {
 
     private static boolean isHealthyPrimary(ClusterState state, NodeView leader) {
         return leader.currentReport()
-                .filter(report ->
-                        LeaderCondition.serves(state, report) && report.ailment().isEmpty())
+                .filter(report -> LeaderCondition.serves(state, report)
+                        && report.ailment().isEmpty())
                 .isPresent();
     }
 
@@ -80,7 +80,8 @@ public final class ClusterCondition {
         var archives = new TreeMap<InstanceId, ArchiveReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> observations.node(id)
+                .forEach(id -> observations
+                        .node(id)
                         .report()
                         .flatMap(AgentReport::archive)
                         .ifPresent(archive -> archives.put(id, archive)));

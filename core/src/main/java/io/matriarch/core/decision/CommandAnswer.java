@@ -1,6 +1,5 @@
 package io.matriarch.core.decision;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;

@@ -1,12 +1,11 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -34,7 +33,9 @@ public interface CommandDecider {
     default Decision decideAutomatic(DecisionContext context, ClusterCommand command, String why) {
         return switch (decide(context, command)) {
             case Decision.Accepted(var operation, var events) ->
-                new Decision.Accepted(operation, events.stream().map(event -> explained(event, why)).toList());
+                new Decision.Accepted(
+                        operation,
+                        events.stream().map(event -> explained(event, why)).toList());
             case Decision.Refused refused -> refused;
         };
     }

@@ -1,6 +1,5 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;

@@ -1,6 +1,5 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.wal.Destruction;
 import java.nio.charset.StandardCharsets;

@@ -1,27 +1,26 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.core.observation.CascadingReplication;
-import io.matriarch.core.text.MemberNames;
-
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.failover.CandidateRanking;
-import io.matriarch.core.observation.Contact;
 import io.matriarch.core.failover.FailoverDecision;
 import io.matriarch.core.failover.FailoverPolicy;
-import io.matriarch.core.observation.NodeView;
+import io.matriarch.core.observation.CascadingReplication;
+import io.matriarch.core.observation.Contact;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
+import io.matriarch.core.observation.NodeView;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.Zones;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +51,8 @@ public final class LostHosts {
     }
 
     private static String unreachable(DecisionContext context) {
-        return MemberNames.names(context.members(id -> !context.observations().node(id).isAttached()));
+        return MemberNames.names(
+                context.members(id -> !context.observations().node(id).isAttached()));
     }
 
     /** The members that stream, or will without a command. */
@@ -96,7 +96,8 @@ public final class LostHosts {
                 && !detached.hostAnswers()
                 && observations.key() instanceof LeaderKey.Absent
                 && context.members(id -> observations.node(id).isAttached()
-                                && observations.node(id)
+                                && observations
+                                        .node(id)
                                         .receivesFrom(
                                                 primary.spec().address(),
                                                 context.timings().standbySilence()))

@@ -1,6 +1,5 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;

@@ -1,17 +1,16 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.core.decision.Operation.Ending;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.member.TaskKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +89,8 @@ public final class OperationEndings {
                         .map(task -> new InstanceTaskFailed(task.operation(), member.id(), why, context.now()))
                         .stream());
         return Stream.concat(
-                        context.state().change().stream().flatMap(change -> aborted(change, why, context.now()).stream()),
+                        context.state().change().stream()
+                                .flatMap(change -> aborted(change, why, context.now()).stream()),
                         restores)
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.protocol.id.OperationId;
 import java.util.List;
 

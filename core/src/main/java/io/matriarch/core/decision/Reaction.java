@@ -1,6 +1,5 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.core.failover.Assessment.Need;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.util.Collections;

@@ -1,11 +1,10 @@
 package io.matriarch.core.decision;
 
-
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
-import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 
 /** The rows of the admission table. */

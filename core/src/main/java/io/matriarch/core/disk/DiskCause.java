@@ -1,6 +1,5 @@
 package io.matriarch.core.disk;
 
-
 import io.matriarch.protocol.disk.DiskLimits;
 import java.util.Comparator;
 import java.util.List;

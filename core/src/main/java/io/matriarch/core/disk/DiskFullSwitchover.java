@@ -1,21 +1,20 @@
 package io.matriarch.core.disk;
 
-import io.matriarch.core.decision.Decision;
-
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.FreeSpace;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.core.observation.NodeView;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
+import io.matriarch.protocol.report.PostgresReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -52,8 +51,8 @@ public final class DiskFullSwitchover {
         var successors = state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()) && hasSpace(observations.node(id), primary))
                 .filter(id -> !isSettling(observations.node(id), now))
-                .sorted(Comparator.comparing(
-                                (InstanceId id) -> observations.node(id).position().orElse(Lsn.ZERO))
+                .sorted(Comparator.comparing((InstanceId id) ->
+                                observations.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
         if (successors.isEmpty()) {
@@ -71,7 +70,8 @@ public final class DiskFullSwitchover {
     }
 
     public static Optional<DiskReport> space(NodeView node) {
-        return node.currentReport().flatMap(report -> report.postgres().supplies().space());
+        return node.currentReport()
+                .flatMap(report -> report.postgres().supplies().space());
     }
 
     private static boolean isDue(Leadership leader, NodeView primary, Instant now) {
@@ -90,8 +90,10 @@ public final class DiskFullSwitchover {
         return event instanceof SwitchoverStarted started && successors.contains(started.to());
     }
 
-    private static List<ClusterEvent> switchover(DecisionContext context, CommandDecider decider, Optional<InstanceId> to) {
-        var why = "the disk is almost full on " + context.state().leader().orElseThrow().instance();
+    private static List<ClusterEvent> switchover(
+            DecisionContext context, CommandDecider decider, Optional<InstanceId> to) {
+        var why = "the disk is almost full on "
+                + context.state().leader().orElseThrow().instance();
         return switch (decider.decideAutomatic(context, new ClusterCommand.Switchover(to), why)) {
             case Decision.Accepted accepted -> accepted.events();
             case Decision.Refused _ -> List.of();
@@ -103,7 +105,10 @@ public final class DiskFullSwitchover {
     }
 
     private static boolean hasCondition(NodeView node, HealthCondition condition) {
-        return node.currentReport().flatMap(AgentReport::ailment).filter(condition::equals).isPresent();
+        return node.currentReport()
+                .flatMap(AgentReport::ailment)
+                .filter(condition::equals)
+                .isPresent();
     }
 
     /** WAL that it has yet to replay counts twice: as WAL, and as the data that it becomes. */

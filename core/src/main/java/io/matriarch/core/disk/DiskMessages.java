@@ -1,8 +1,7 @@
 package io.matriarch.core.disk;
 
-
-import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.disk.DiskReport;
 
 /** The sentences about a disk that events and {@code risk} share. */
 public final class DiskMessages {

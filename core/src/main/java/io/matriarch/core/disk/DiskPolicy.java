@@ -1,13 +1,12 @@
 package io.matriarch.core.disk;
 
-
 import io.matriarch.core.disk.DiskState.Episode;
 import io.matriarch.core.disk.WalRetention.Slot;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.disk.DiskLimits;
 import io.matriarch.protocol.disk.DiskReport;
 import io.matriarch.protocol.disk.DiskStep;
 import io.matriarch.protocol.disk.DiskStep.Stage;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,5 @@
 package io.matriarch.core.disk;
 
-
 import io.matriarch.protocol.disk.DiskStep;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package io.matriarch.core.disk;
 
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

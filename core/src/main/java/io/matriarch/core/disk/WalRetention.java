@@ -1,6 +1,5 @@
 package io.matriarch.core.disk;
 
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,15 +1,14 @@
 package io.matriarch.core.drain;
 
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
-import io.matriarch.protocol.member.TaskKind;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.Zones;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Instant;
@@ -157,7 +156,9 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
     }
 
     private boolean isStalled(InstanceId id) {
-        return report(id).flatMap(AgentReport::ailment).equals(Optional.of(AgentReport.HealthCondition.REPLAY_STANDS_STILL));
+        return report(id)
+                .flatMap(AgentReport::ailment)
+                .equals(Optional.of(AgentReport.HealthCondition.REPLAY_STANDS_STILL));
     }
 
     private long backlogBytes(InstanceId id) {

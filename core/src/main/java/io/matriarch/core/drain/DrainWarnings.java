@@ -1,19 +1,18 @@
 package io.matriarch.core.drain;
 
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

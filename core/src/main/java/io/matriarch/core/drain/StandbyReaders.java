@@ -1,10 +1,9 @@
 package io.matriarch.core.drain;
 
-
 import io.matriarch.core.decision.Operation;
+import io.matriarch.protocol.drain.DrainOrder;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SwitchoverEvents.TerminationDecided;
-import io.matriarch.protocol.drain.DrainOrder;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;

@@ -1,11 +1,10 @@
 package io.matriarch.core.etcd;
 
-
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.journal.JournalGap;
 import io.matriarch.core.observation.LeaderWatch;
-import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.etcd.EtcdMove;
+import io.matriarch.protocol.event.ClusterEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

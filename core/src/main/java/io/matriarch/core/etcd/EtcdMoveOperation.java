@@ -1,16 +1,15 @@
 package io.matriarch.core.etcd;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
+import io.matriarch.protocol.etcd.EtcdMove;
+import io.matriarch.protocol.etcd.EtcdMove.Outcome;
+import io.matriarch.protocol.etcd.EtcdMove.Phase;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.EtcdEvents.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdEvents.EtcdMoveEnded;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.etcd.EtcdMove;
-import io.matriarch.protocol.etcd.EtcdMove.Outcome;
-import io.matriarch.protocol.etcd.EtcdMove.Phase;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,14 +1,13 @@
 package io.matriarch.core.failover;
 
-import io.matriarch.core.observation.Observations;
-
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,7 +28,8 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private boolean hasAcceptedLaterEpoch(InstanceId member) {
-        return observations.node(member)
+        return observations
+                .node(member)
                 .currentReport()
                 .filter(report -> epoch().isBefore(report.accepted())
                         && !report.postgres().mayBeWritable())
@@ -76,7 +76,8 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private List<InstanceId> synchronousSet() {
-        return observations.standbysOf(epoch())
+        return observations
+                .standbysOf(epoch())
                 .map(stored -> List.copyOf(stored.record().current().standbys()))
                 .orElse(List.of());
     }
@@ -84,7 +85,8 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     /** A timeline from before the candidate stopped may not show its last commit yet. */
     private boolean hasReportedSince(InstanceId standby, InstanceId candidate) {
         return timeline(standby).isPresent()
-                && observations.node(candidate)
+                && observations
+                        .node(candidate)
                         .stoppedSince()
                         .map(observations.node(standby)::reportedAfter)
                         .orElseGet(observations.node(candidate)::isRunningStandby);

@@ -1,12 +1,11 @@
 package io.matriarch.core.failover;
 
-
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -1,21 +1,20 @@
 package io.matriarch.core.failover;
 
+import io.matriarch.core.failover.Assessment.Need;
 import io.matriarch.core.observation.FreeSpace;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-
-import io.matriarch.core.failover.Assessment.Need;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.evidence.CandidateVerdict;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.TaskKind;
-import io.matriarch.protocol.evidence.CandidateVerdict;
-import io.matriarch.protocol.evidence.Evidence;
-import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -131,7 +130,8 @@ final class AsyncFailover implements FailoverRule {
 
     /** For example, its disk was replaced, is not mounted, or holds another cluster. */
     private boolean hasNoData() {
-        return observations.node(leader.instance())
+        return observations
+                .node(leader.instance())
                 .postgres()
                 .filter(server -> server.state() == ServerState.ABSENT || isOfAnotherSystem(server))
                 .isPresent();
@@ -241,7 +241,8 @@ final class AsyncFailover implements FailoverRule {
      * cluster.
      */
     private boolean hasFailedToBePromoted() {
-        return observations.node(leader.instance())
+        return observations
+                        .node(leader.instance())
                         .postgres()
                         .flatMap(PostgresReport::role)
                         .filter(ServerRole.STANDBY::equals)
@@ -396,7 +397,10 @@ final class AsyncFailover implements FailoverRule {
 
     private CandidateRanking rank(Instant newerThan, Lsn end, long mayLackBytes, boolean isFinal) {
         return CandidateRanking.of(
-                state, leader, observations, new CandidateRanking.Requirements(newerThan, end, mayLackBytes, isFinal, false));
+                state,
+                leader,
+                observations,
+                new CandidateRanking.Requirements(newerThan, end, mayLackBytes, isFinal, false));
     }
 
     /** The most WAL that the primary is known to have had: by its own reports, or because a standby has it. */

@@ -2,20 +2,19 @@ package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.wal.WalPosition;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.Zones;
+import io.matriarch.protocol.wal.WalPosition;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -66,12 +65,14 @@ public record CandidateRanking(
     public record Requirements(Instant newerThan, Lsn end, long mayLackBytes, boolean isFinal, boolean planned) {}
 
     /** Judges every instance but the primary, in the order in which ties are broken. */
-    public static CandidateRanking of(ClusterState state, Leadership leader, Observations observations, Requirements required) {
+    public static CandidateRanking of(
+            ClusterState state, Leadership leader, Observations observations, Requirements required) {
         var zones = Zones.of(state);
         var primary = PrimaryTimeline.applyTo(leader, state, observations);
         var verdicts = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
-                .sorted(Comparator.comparingLong((InstanceState instance) -> observations.node(instance.id()).backlog())
+                .sorted(Comparator.comparingLong((InstanceState instance) ->
+                                observations.node(instance.id()).backlog())
                         .thenComparing(instance -> !zones.isPreferred(instance.id()))
                         .thenComparingInt(instance -> -instance.spec().priority()))
                 .map(instance -> judge(state, primary, instance, observations, required))
@@ -82,7 +83,8 @@ public record CandidateRanking(
         var ranking = new CandidateRanking(verdicts, LastResorts.of(state, observations), favored);
         var hasSound = ranking.bestWithoutLastResorts().isPresent()
                 || (required.planned()
-                        && LastResorts.pageDamage(observations, leader.instance()).isEmpty());
+                        && LastResorts.pageDamage(observations, leader.instance())
+                                .isEmpty());
         return hasSound && required.mayLackBytes() != Long.MAX_VALUE ? ranking.withoutDamaged(observations) : ranking;
     }
 
@@ -153,7 +155,11 @@ public record CandidateRanking(
     }
 
     private static CandidateVerdict judge(
-            ClusterState state, Leadership leader, InstanceState instance, Observations observations, Requirements required) {
+            ClusterState state,
+            Leadership leader,
+            InstanceState instance,
+            Observations observations,
+            Requirements required) {
         var node = observations.node(instance.id());
         var received = node.readable();
         var lag = shared(leader, node).map(position -> required.end().bytesAheadOf(position));
@@ -194,7 +200,12 @@ public record CandidateRanking(
     }
 
     private static Optional<String> objection(
-            ClusterState state, Leadership leader, InstanceState instance, NodeView node, Requirements required, Optional<Long> lag) {
+            ClusterState state,
+            Leadership leader,
+            InstanceState instance,
+            NodeView node,
+            Requirements required,
+            Optional<Long> lag) {
         if (!instance.spec().role().mayBePromoted()) {
             return Optional.of("declared %s, which is never promoted"
                     .formatted(instance.spec().role().name().toLowerCase(java.util.Locale.ROOT)));
@@ -203,11 +214,12 @@ public record CandidateRanking(
             return Optional.of("tagged nofailover");
         }
         var standing = new HostEligibility(state, instance);
-        if (standing.needsConsent() || (required.planned() && standing.promotionDrawback().isPresent())) {
+        if (standing.needsConsent()
+                || (required.planned() && standing.promotionDrawback().isPresent())) {
             return standing.promotionDrawback();
         }
-        var isChosenCopy =
-                required.mayLackBytes() == Long.MAX_VALUE && node.storage().kept().isPresent();
+        var isChosenCopy = required.mayLackBytes() == Long.MAX_VALUE
+                && node.storage().kept().isPresent();
         if (instance.membership() == Membership.EXPECTED && !isChosenCopy) {
             return Optional.of("has never been seen streaming and caught up");
         }
@@ -221,7 +233,8 @@ public record CandidateRanking(
         if (!node.isRunningStandby()) {
             return Optional.of("its PostgreSQL is not running as a standby");
         }
-        if (required.planned() && node.report().filter(AgentReport::cannotBePromoted).isPresent()) {
+        if (required.planned()
+                && node.report().filter(AgentReport::cannotBePromoted).isPresent()) {
             return node.report().flatMap(AgentReport::ailment).map(AgentReport.HealthCondition::words);
         }
         var hasAll = required.isFinal() && lag.filter(bytes -> bytes == 0).isPresent();
@@ -232,7 +245,8 @@ public record CandidateRanking(
     }
 
     /** A failover may promote a damaged standby with the WAL that it can read, if that is enough. */
-    private static Optional<String> objectionToStorage(WalTrust trust, InstanceId id, Requirements required, Optional<Long> lag) {
+    private static Optional<String> objectionToStorage(
+            WalTrust trust, InstanceId id, Requirements required, Optional<Long> lag) {
         var isEnough = !required.planned()
                 && lag.filter(bytes -> bytes <= required.mayLackBytes()).isPresent();
         return trust.divergence(id)
@@ -259,6 +273,9 @@ public record CandidateRanking(
         }
         return lag.filter(bytes -> bytes > required.mayLackBytes())
                 .map(bytes -> "replication lag of %d bytes exceeds %s (%d bytes)"
-                        .formatted(bytes, required.planned() ? "the switchover limit" : "pg_rpo", required.mayLackBytes()));
+                        .formatted(
+                                bytes,
+                                required.planned() ? "the switchover limit" : "pg_rpo",
+                                required.mayLackBytes()));
     }
 }

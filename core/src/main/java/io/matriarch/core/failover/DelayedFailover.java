@@ -1,17 +1,16 @@
 package io.matriarch.core.failover;
 
+import io.matriarch.core.failover.Assessment.Need;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-
-import io.matriarch.core.failover.Assessment.Need;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.Suspicion;
-import io.matriarch.protocol.evidence.Evidence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,19 +2,6 @@ package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -22,9 +9,21 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.ZonePolicy;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.Zones;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -193,7 +192,8 @@ public final class DetachedStandbys {
                 .map(Map.Entry::getKey)
                 .filter(id -> standbys.inForce().stream()
                         .anyMatch(set -> set.standbys().contains(id)))
-                .filter(id -> observations.node(id).isRunningStandby() && objection(id).isEmpty())
+                .filter(id -> observations.node(id).isRunningStandby()
+                        && objection(id).isEmpty())
                 .min(Comparator.comparingInt((InstanceId id) -> lastResorts.indexOf(id))
                         .thenComparing(id -> !isNamed(id))
                         .thenComparingLong(id -> observations.node(id).backlog())
@@ -214,7 +214,8 @@ public final class DetachedStandbys {
      */
     private Optional<InstanceId> mostAdvanced(StandbyRecord standbys) {
         var eligible = new TreeMap<>(detached);
-        eligible.keySet().removeIf(id -> objection(id).isPresent() || mayBeOfAnotherFork(state, observations, id, standbys));
+        eligible.keySet()
+                .removeIf(id -> objection(id).isPresent() || mayBeOfAnotherFork(state, observations, id, standbys));
         var running = new TreeMap<>(eligible);
         running.keySet().removeIf(id -> !observations.node(id).isRunningStandby());
         return bestOf(without(lastResorts, running), standbys)
@@ -233,7 +234,8 @@ public final class DetachedStandbys {
         var best = eligible.entrySet().stream()
                 .max(Map.Entry.<InstanceId, Position>comparingByValue()
                         .thenComparing(entry -> isNamed(entry.getKey()))
-                        .thenComparingLong(entry -> -observations.node(entry.getKey()).backlog())
+                        .thenComparingLong(
+                                entry -> -observations.node(entry.getKey()).backlog())
                         .thenComparing(entry -> zones.isPreferred(entry.getKey()))
                         .thenComparingInt(entry -> priority(entry.getKey()))
                         .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
@@ -249,8 +251,10 @@ public final class DetachedStandbys {
      * A manual promotion or a restore may reuse the timeline number of another primary. A standby has the last
      * primary's WAL if it was synchronous or was seen streaming from it. For any other, the number proves nothing.
      */
-    static boolean mayBeOfAnotherFork(ClusterState state, Observations observations, InstanceId id, StandbyRecord standbys) {
-        var wasSynchronous = standbys.inForce().stream().anyMatch(set -> set.standbys().contains(id));
+    static boolean mayBeOfAnotherFork(
+            ClusterState state, Observations observations, InstanceId id, StandbyRecord standbys) {
+        var wasSynchronous =
+                standbys.inForce().stream().anyMatch(set -> set.standbys().contains(id));
         return !wasSynchronous
                 && state.leader()
                         .filter(leader -> leader.epoch().equals(standbys.epoch()))
@@ -263,14 +267,19 @@ public final class DetachedStandbys {
      * standby may have taken those from it.
      */
     static boolean mayBeClonedPredecessor(
-            ClusterState state, Observations observations, InstanceId oldPrimary, InstanceId id, StandbyRecord standbys) {
+            ClusterState state,
+            Observations observations,
+            InstanceId oldPrimary,
+            InstanceId id,
+            StandbyRecord standbys) {
         return standbys.former().stream().anyMatch(set -> set.standbys().containsAll(List.of(oldPrimary, id)))
                 && state.instance(id)
                         .filter(member -> member.membership() == Membership.JOINED)
                         .isEmpty()
                 && state.leader()
                         .flatMap(Leadership::begins)
-                        .filter(fork -> observations.node(id)
+                        .filter(fork -> observations
+                                .node(id)
                                 .position()
                                 .filter(end -> end.isAtLeast(fork))
                                 .isPresent())
@@ -312,7 +321,11 @@ public final class DetachedStandbys {
 
     /** Whether it is a stopped primary whose timeline a decision has ended. Any other may have been promoted by hand. */
     private boolean isStoppedPredecessor(InstanceId id) {
-        return observations.node(id).postgres().filter(PostgresReport::isStopped).isPresent()
+        return observations
+                        .node(id)
+                        .postgres()
+                        .filter(PostgresReport::isStopped)
+                        .isPresent()
                 && position(observations.node(id))
                         .flatMap(last -> state.givenUp()
                                 .flatMap(givenUp -> givenUp.from(last.timeline()))

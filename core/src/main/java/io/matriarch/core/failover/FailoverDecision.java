@@ -1,15 +1,7 @@
 package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.Observations;
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PossibleLoss;
@@ -17,7 +9,14 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +57,8 @@ public final class FailoverDecision {
                 .orElse("");
         var choice = new Assessment.Promote(
                 candidate,
-                LeaderEvidence.withCause(reason.formatted(change.from()), observations.node(change.from())) + passedOver,
+                LeaderEvidence.withCause(reason.formatted(change.from()), observations.node(change.from()))
+                        + passedOver,
                 detached.evidence(now),
                 detached.verdicts(candidate),
                 Optional.of(detached.standbysOf(candidate)),
@@ -166,7 +166,8 @@ public final class FailoverDecision {
         var choice = new Assessment.Promote(
                 instance,
                 "point-in-time recovery to " + restoration.sentence()
-                        + observations.node(instance)
+                        + observations
+                                .node(instance)
                                 .report()
                                 .flatMap(report -> report.outcomeOf(task.operation()))
                                 .flatMap(AgentReport.Outcome::recovered)

@@ -1,6 +1,5 @@
 package io.matriarch.core.failover;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,15 +1,14 @@
 package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.Timings;
-
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,8 @@ public final class FailoverPolicy {
     private final Instant now;
     private final PrimaryConfirmation confirmation;
 
-    private FailoverPolicy(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    private FailoverPolicy(
+            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
         this.observations = observations;
@@ -59,9 +59,11 @@ public final class FailoverPolicy {
     private Assessment assess() {
         var condition = LeaderCondition.of(state, leader, observations, timings, now);
         return switch (condition) {
-            case LeaderCondition.Healthy _ -> confirmation.ofKeyHolder(condition).orElseGet(this::whenHealthy);
+            case LeaderCondition.Healthy _ ->
+                confirmation.ofKeyHolder(condition).orElseGet(this::whenHealthy);
             case LeaderCondition.Pending _ -> new Assessment.Nothing();
-            case LeaderCondition.Stopped stopped -> keyHolderOrPause(condition).orElseGet(() -> rule().whenStopped(stopped));
+            case LeaderCondition.Stopped stopped ->
+                keyHolderOrPause(condition).orElseGet(() -> rule().whenStopped(stopped));
             case LeaderCondition.Unhealthy unhealthy ->
                 keyHolderOrPause(condition).orElseGet(() -> delayed(rule().whenUnhealthy(unhealthy), condition));
             case LeaderCondition.Unreachable gone ->
@@ -141,7 +143,8 @@ public final class FailoverPolicy {
      * reachable, if its lease has to expire before a candidate can get the leader key, or if there is no such sign. No
      * force overrules this.
      */
-    public static Optional<String> signsOfLife(ClusterState state, Leadership leader, Observations observations, Instant now) {
+    public static Optional<String> signsOfLife(
+            ClusterState state, Leadership leader, Observations observations, Instant now) {
         return new Fencing(state, leader, observations, Timings.of(state.settings()), now).signsOfLife();
     }
 
@@ -152,8 +155,10 @@ public final class FailoverPolicy {
     }
 
     /** How many standbys have to detach, and how many can. */
-    public static String quorumExplanation(ClusterState state, Leadership leader, Observations observations, Instant now) {
-        return new SynchronousStandbys(state, leader, observations, Timings.of(state.settings()), now).quorumExplanation();
+    public static String quorumExplanation(
+            ClusterState state, Leadership leader, Observations observations, Instant now) {
+        return new SynchronousStandbys(state, leader, observations, Timings.of(state.settings()), now)
+                .quorumExplanation();
     }
 
     /** Why the WAL of that member proves nothing about the commits that it has acknowledged. */

@@ -1,6 +1,5 @@
 package io.matriarch.core.failover;
 
-
 /** How one durability mode answers each kind of failure of the primary. */
 interface FailoverRule {
 

@@ -1,13 +1,12 @@
 package io.matriarch.core.failover;
 
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
 import java.util.Optional;
 
 /**

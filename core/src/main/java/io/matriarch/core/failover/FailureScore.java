@@ -1,6 +1,5 @@
 package io.matriarch.core.failover;
 
-
 import io.matriarch.protocol.evidence.Evidence;
 import java.util.ArrayList;
 import java.util.List;

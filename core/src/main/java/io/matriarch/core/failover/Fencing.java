@@ -1,16 +1,15 @@
 package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.Contact;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +41,8 @@ final class Fencing {
             return Optional.empty();
         }
         if (mayStillBeAcknowledged(node)) {
-            return Optional.of("its synchronous standbys may still acknowledge its commits: " + standbys.quorumExplanation());
+            return Optional.of(
+                    "its synchronous standbys may still acknowledge its commits: " + standbys.quorumExplanation());
         }
         if (node.isAttached() || !(observations.key() instanceof LeaderKey.Absent)) {
             return Optional.empty();
@@ -60,7 +60,8 @@ final class Fencing {
         return Optional.of(
                         "etcd has lost the cluster's keys: the primary may accept writes until its lease would have expired")
                 .filter(_ -> LossBound.isEtcdEmptied(observations)
-                        && now.isBefore(observations.keySince().plus(timings.lease().ttl())));
+                        && now.isBefore(
+                                observations.keySince().plus(timings.lease().ttl())));
     }
 
     private boolean mayStillBeAcknowledged(NodeView node) {

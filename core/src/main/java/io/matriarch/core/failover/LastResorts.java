@@ -2,10 +2,9 @@ package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.FreeSpace;
 import io.matriarch.core.observation.Observations;
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
 import java.util.List;
 import java.util.Optional;
@@ -24,19 +23,22 @@ final class LastResorts {
     static List<InstanceId> of(ClusterState state, Observations observations) {
         // The candidate of an aborted switchover is on no record, but may still hold the key.
         var holder = state.instances().keySet().stream()
-                .filter(id -> observations.isHeldBy(id) && !failedCandidates(state).contains(id))
+                .filter(id ->
+                        observations.isHeldBy(id) && !failedCandidates(state).contains(id))
                 .filter(id -> state.leader()
                         .filter(leader ->
                                 !leader.instance().equals(id) && leader.epoch().isBefore(observations.recordedEpoch()))
                         .isPresent());
         var tried = Stream.concat(holder, failedCandidates(state).stream()).toList();
-        var full =
-                state.instances().keySet().stream().filter(id -> !tried.contains(id) && FreeSpace.isExhausted(observations.node(id)));
+        var full = state.instances().keySet().stream()
+                .filter(id -> !tried.contains(id) && FreeSpace.isExhausted(observations.node(id)));
         var damaged = state.instances().keySet().stream()
                 .filter(id -> !tried.contains(id)
                         && !FreeSpace.isExhausted(observations.node(id))
                         && (pageDamage(observations, id).isPresent()
-                                || HostEligibility.of(state, id).promotionDrawback().isPresent()));
+                                || HostEligibility.of(state, id)
+                                        .promotionDrawback()
+                                        .isPresent()));
         return Stream.of(damaged, full, tried.stream()).flatMap(some -> some).toList();
     }
 

@@ -2,21 +2,20 @@ package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.Contact;
 import io.matriarch.core.observation.FreeSpace;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FrozenPrimary;
 import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.TaskKind;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.report.FrozenPrimary;
 import io.matriarch.protocol.site.SiteReport;
-import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -75,7 +74,8 @@ public sealed interface LeaderCondition {
     }
 
     /** The condition of {@code leader} as of {@code now}. */
-    static LeaderCondition of(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    static LeaderCondition of(
+            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         var node = observations.node(leader.instance());
         return switch (node.contact()) {
             case Contact.Detached gone -> whenDetached(gone, node, observations, timings, now);
@@ -112,7 +112,8 @@ public sealed interface LeaderCondition {
         var lately = now.minus(timings.silence());
         return observations.node(leader.instance()).currentReport().isPresent()
                 && !observations.node(leader.instance()).reportedAfter(lately)
-                && (state.isQuorum() || new SynchronousStandbys(state, leader, observations, timings, now).areRequired())
+                && (state.isQuorum()
+                        || new SynchronousStandbys(state, leader, observations, timings, now).areRequired())
                 && state.instances().keySet().stream()
                         .map(observations::node)
                         .filter(standby -> standby.reportedAfter(lately))
@@ -122,7 +123,8 @@ public sealed interface LeaderCondition {
     private static LeaderCondition whenDetached(
             Contact.Detached gone, NodeView node, Observations observations, Timings timings, Instant now) {
         var silence = Duration.between(node.reportedAt().orElse(gone.since()), now);
-        var timeout = node.report().isPresent() ? timings.silence() : firstReportTimeout(gone, observations, timings, now);
+        var timeout =
+                node.report().isPresent() ? timings.silence() : firstReportTimeout(gone, observations, timings, now);
         return silence.compareTo(timeout) < 0 ? new Healthy() : new Unreachable(silence, gone.hostAnswers());
     }
 
@@ -130,10 +132,12 @@ public sealed interface LeaderCondition {
      * The timeout for an agent's first report. An orchestrator that has just started and reaches no agent may itself be
      * cut off, so the time counts from its first connection to any of them.
      */
-    private static Duration firstReportTimeout(Contact.Detached gone, Observations observations, Timings timings, Instant now) {
+    private static Duration firstReportTimeout(
+            Contact.Detached gone, Observations observations, Timings timings, Instant now) {
         var usual = timings.silence().multipliedBy(4);
         var most = usual.plus(timings.lease().ttl());
-        var deaf = observations.attachedSince()
+        var deaf = observations
+                .attachedSince()
                 .map(first -> Duration.between(gone.since(), first))
                 .orElseGet(() -> Duration.between(gone.since(), now));
         var timeout = deaf.isNegative() ? usual : usual.plus(deaf);
@@ -175,7 +179,9 @@ public sealed interface LeaderCondition {
         var late = server.state() == ServerState.UNKNOWN && report.heldEpoch().isPresent();
         if (late
                 && state.suspicion().isEmpty()
-                && WalProgress.absentFor(state, leader, observations, timings, now).compareTo(timings.tolerance()) < 0) {
+                && WalProgress.absentFor(state, leader, observations, timings, now)
+                                .compareTo(timings.tolerance())
+                        < 0) {
             return new Pending();
         }
         return switch (server.state()) {
@@ -237,7 +243,8 @@ public sealed interface LeaderCondition {
      * It may not start without a write deadline, and has not got the leader key back for some time, so its agent cannot
      * reach etcd.
      */
-    private static boolean hasLostItsLease(AgentReport report, Observations observations, Timings timings, Instant now) {
+    private static boolean hasLostItsLease(
+            AgentReport report, Observations observations, Timings timings, Instant now) {
         return report.authority().isZero()
                 && observations.key() instanceof LeaderKey.Absent
                 && !now.isBefore(observations.keySince().plus(timings.silence()));

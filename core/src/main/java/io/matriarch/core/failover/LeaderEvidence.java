@@ -1,12 +1,11 @@
 package io.matriarch.core.failover;
 
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.report.PostgresReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +30,8 @@ final class LeaderEvidence {
                 evidence.add(new Evidence.AgentUnreachable(leader.instance(), u.silence(), now));
         }
         evidence.add(leaderKey(observations, now));
-        observations.node(leader.instance())
+        observations
+                .node(leader.instance())
                 .fencedAt()
                 .ifPresent(at -> evidence.add(new Evidence.FencedOverSsh(leader.instance(), at)));
         return evidence;
@@ -41,7 +41,8 @@ final class LeaderEvidence {
         return switch (observations.key()) {
             case LeaderKey.Held held -> new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now);
             case LeaderKey.Absent absent -> new Evidence.LeaderKeyAbsent(absent.revision(), now);
-            case LeaderKey.Unknown u -> new Evidence.LeaderKeyUnknown(Duration.between(observations.keySince(), now), now);
+            case LeaderKey.Unknown u ->
+                new Evidence.LeaderKeyUnknown(Duration.between(observations.keySince(), now), now);
         };
     }
 

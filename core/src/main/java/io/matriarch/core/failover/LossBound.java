@@ -1,12 +1,7 @@
 package io.matriarch.core.failover;
 
-import io.matriarch.core.observation.Observations;
-
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
@@ -14,6 +9,10 @@ import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Optional;
 
 /**
@@ -26,9 +25,10 @@ public final class LossBound {
 
     /** Why a failover might lose more than {@code pg_rpo}, however near a candidate is to the WAL that was reported. */
     public static Optional<String> objection(ClusterState state, Leadership leader, Observations observations) {
-        var endIsReported =
-                server(leader, observations).flatMap(PostgresReport::position).isPresent()
-                        && new WalTrust(state, observations).damage(leader.instance()).isEmpty();
+        var endIsReported = server(leader, observations)
+                        .flatMap(PostgresReport::position)
+                        .isPresent()
+                && new WalTrust(state, observations).damage(leader.instance()).isEmpty();
         return isOnRecord(leader, observations) && !endIsReported && !state.isStandby() && !state.isQuorum()
                 ? Optional.of(
                         "%s recorded in etcd that its standbys may lag by more than pg_rpo (%d bytes), and the end of its WAL is unknown; bring it back, or accept the loss with `matriarch failover %s --force`"
@@ -77,7 +77,8 @@ public final class LossBound {
         }
         var has = observations.node(candidate).readable().orElse(Lsn.ZERO);
         var best = state.instances().keySet().stream()
-                .filter(id -> !id.equals(leader.instance()) && !observations.node(id).isOfAnotherSystem(state))
+                .filter(id ->
+                        !id.equals(leader.instance()) && !observations.node(id).isOfAnotherSystem(state))
                 .flatMap(id -> observations.node(id).lastEnd().stream())
                 .reduce(has, Lsn::max);
         var unreported = best.bytesAheadOf(has) + state.settings().rpoBytes();
@@ -86,11 +87,16 @@ public final class LossBound {
 
     /** The epoch stays in etcd when a lease expires. If that is gone, a valid leader key and a record of lag may have gone with it. */
     static boolean isEtcdEmptied(Observations observations) {
-        return observations.key() instanceof LeaderKey.Absent absent && absent.epoch().equals(Epoch.NONE);
+        return observations.key() instanceof LeaderKey.Absent absent
+                && absent.epoch().equals(Epoch.NONE);
     }
 
     private static boolean isOnRecord(Leadership leader, Observations observations) {
-        return observations.key().ahead().filter(leader.instance().value()::equals).isPresent();
+        return observations
+                .key()
+                .ahead()
+                .filter(leader.instance().value()::equals)
+                .isPresent();
     }
 
     private static Optional<PostgresReport> server(Leadership leader, Observations observations) {

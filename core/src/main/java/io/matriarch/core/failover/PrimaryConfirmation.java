@@ -1,19 +1,18 @@
 package io.matriarch.core.failover;
 
-import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.Timings;
-
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,8 @@ final class PrimaryConfirmation {
     private final Timings timings;
     private final Instant now;
 
-    PrimaryConfirmation(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    PrimaryConfirmation(
+            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
         this.observations = observations;
@@ -145,7 +145,8 @@ final class PrimaryConfirmation {
      */
     boolean awaitsEtcd() {
         var mayLackEtcd = !observations.isHeldBy(leader.instance())
-                || observations.node(leader.instance())
+                || observations
+                        .node(leader.instance())
                         .currentReport()
                         .flatMap(AgentReport::appeal)
                         .filter(appeal -> !appeal.withdrawn())

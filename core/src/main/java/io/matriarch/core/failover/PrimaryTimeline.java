@@ -2,12 +2,11 @@ package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.ReportChanges;
-
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.wal.WalPosition;
 import java.util.Comparator;
 import java.util.Optional;

@@ -1,21 +1,20 @@
 package io.matriarch.core.failover;
 
-import io.matriarch.core.observation.FreeSpace;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.Timings;
-
 import io.matriarch.core.failover.Assessment.Need;
 import io.matriarch.core.failover.LeaderCondition.Cause;
+import io.matriarch.core.observation.FreeSpace;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -79,7 +78,8 @@ final class QuorumFailover implements FailoverRule {
             var standbyWithAllWal = standbyWithAllWal(stopped);
             if (standbyWithAllWal.isPresent()) {
                 return detach(
-                        "PostgreSQL on the primary stopped, and %s has all of its WAL".formatted(standbyWithAllWal.get()),
+                        "PostgreSQL on the primary stopped, and %s has all of its WAL"
+                                .formatted(standbyWithAllWal.get()),
                         evidence);
             }
             if (awaitsStandbyReports(stopped)) {
@@ -98,7 +98,9 @@ final class QuorumFailover implements FailoverRule {
                 ? refuse(evidence)
                 : new Assessment.RestartLeader(
                         "no reachable standby has all of its WAL: "
-                                + (mustKeepItsWal() ? PostgresReport.SUBSCRIPTIONS_AHEAD : standbys.quorumExplanation()),
+                                + (mustKeepItsWal()
+                                        ? PostgresReport.SUBSCRIPTIONS_AHEAD
+                                        : standbys.quorumExplanation()),
                         evidence,
                         List.of());
     }
@@ -107,7 +109,8 @@ final class QuorumFailover implements FailoverRule {
     private boolean mustKeepItsWal() {
         return leader.epoch().equals(state.epoch())
                 && state.suspicion().filter(Suspicion::restartOrdered).isEmpty()
-                && observations.node(leader.instance())
+                && observations
+                        .node(leader.instance())
                         .postgres()
                         .flatMap(PostgresReport::crashCause)
                         .equals(Optional.of(PostgresReport.SUBSCRIPTIONS_AHEAD));
@@ -126,7 +129,8 @@ final class QuorumFailover implements FailoverRule {
     /** Whether a synchronous standby may have more WAL than it last reported. It is waited for a bounded time. */
     private boolean awaitsStandbyReports(LeaderCondition.Stopped stopped) {
         return now.isBefore(stopped.seenAt().plus(timings.evidenceWait()))
-                && standbys.runningSynchronous().anyMatch(id -> !observations.node(id).reportedAfter(stopped.seenAt()));
+                && standbys.runningSynchronous()
+                        .anyMatch(id -> !observations.node(id).reportedAfter(stopped.seenAt()));
     }
 
     /**
@@ -207,8 +211,8 @@ final class QuorumFailover implements FailoverRule {
                     score.evidence());
         }
         var receiving = standbys.witnesses(true);
-        receiving.forEach(
-                standby -> score.add(new Evidence.StandbyReceives(standby, positionOf(standby), now), FailureScore.ALIVE));
+        receiving.forEach(standby ->
+                score.add(new Evidence.StandbyReceives(standby, positionOf(standby), now), FailureScore.ALIVE));
         // Without its agent's heartbeat writes, an idle primary makes no WAL progress.
         var settled = (isHung()
                         && agent.areOthersConnectedFor(timings.tolerance())
@@ -259,7 +263,9 @@ final class QuorumFailover implements FailoverRule {
     }
 
     private boolean isHung() {
-        return agent.reportsFreeze() ? agent.isFrozenTooLong() : WalProgress.isHung(state, leader, observations, timings, now);
+        return agent.reportsFreeze()
+                ? agent.isFrozenTooLong()
+                : WalProgress.isHung(state, leader, observations, timings, now);
     }
 
     private FailureScore score(LeaderCondition condition) {

@@ -2,20 +2,19 @@ package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.RecordedObservations;
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.ZonePolicy;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +44,8 @@ public final class RecordedInputs {
     }
 
     /** The inputs of a decision in a cluster that has a primary. */
-    public static DecisionInputs of(ClusterState state, Observations observations, Optional<DecisionInputs.Request> request) {
+    public static DecisionInputs of(
+            ClusterState state, Observations observations, Optional<DecisionInputs.Request> request) {
         var leader = PrimaryTimeline.applyTo(state.leader().orElseThrow(), state, observations);
         return new DecisionInputs(
                 state.settings().rto(),
@@ -68,7 +68,8 @@ public final class RecordedInputs {
                         request.filter(DecisionInputs.Request::switchover).isPresent()),
                 Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)),
                 SyncPolicy.of(state.settings()).nodeCount(),
-                state.givenUp().filter(_ -> state.change().isPresent() || PrimaryConfirmation.followsAbortedPromotion(state)),
+                state.givenUp()
+                        .filter(_ -> state.change().isPresent() || PrimaryConfirmation.followsAbortedPromotion(state)),
                 state.majorUpgrade()
                         .filter(upgrade ->
                                 state.change().isPresent() && !upgrade.held().isEmpty()),

@@ -1,16 +1,15 @@
 package io.matriarch.core.failover;
 
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.report.FrozenPrimary;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -80,7 +79,8 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observati
 
     /** When all agents return, the primary's need not be the first. */
     boolean areOthersConnectedFor(Duration time) {
-        return observations.attachedSince(state.instances().keySet())
+        return observations
+                .attachedSince(state.instances().keySet())
                 .filter(since -> hasLasted(since, time))
                 .isPresent();
     }
@@ -95,7 +95,8 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observati
     boolean haveAgentsReturnedWithin(Duration time) {
         return !reportsFreeze()
                 && leader.epoch().equals(state.epoch())
-                && observations.attachedSince(state.instances().keySet())
+                && observations
+                        .attachedSince(state.instances().keySet())
                         .filter(since -> since.isAfter(observations.startedAt().plus(timings.tolerance())))
                         .filter(since -> !hasLasted(since, time))
                         .isPresent();

@@ -1,19 +1,18 @@
 package io.matriarch.core.failover;
 
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.Timings;
-
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +31,8 @@ final class SynchronousStandbys {
     private final Timings timings;
     private final Instant now;
 
-    SynchronousStandbys(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    SynchronousStandbys(
+            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
         this.observations = observations;
@@ -45,7 +45,8 @@ final class SynchronousStandbys {
      * however long ago its lease has expired.
      */
     boolean areRequired() {
-        return observations.standbysOf(leader.epoch())
+        return observations
+                .standbysOf(leader.epoch())
                 .filter(stored -> !stored.record().inForce().contains(StandbySet.NONE))
                 .isPresent();
     }
@@ -55,7 +56,10 @@ final class SynchronousStandbys {
      * includes the primary's sets.
      */
     Optional<StoredStandbys> record() {
-        return observations.key().standbys().filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
+        return observations
+                .key()
+                .standbys()
+                .filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
     }
 
     /**
@@ -93,7 +97,9 @@ final class SynchronousStandbys {
                 .map(id -> "%s does not count (%s)"
                         .formatted(id, trust.objection(id).orElse("it may have been cloned and lack commits")))
                 .toList();
-        return others.isEmpty() ? quorumExplanation(quorumMembers) : quorumExplanation(quorumMembers) + "; " + String.join("; ", others);
+        return others.isEmpty()
+                ? quorumExplanation(quorumMembers)
+                : quorumExplanation(quorumMembers) + "; " + String.join("; ", others);
     }
 
     /** Follows {@link #quorumExplanation} where only damaged WAL prevents a failover; empty otherwise. */
@@ -159,7 +165,11 @@ final class SynchronousStandbys {
     }
 
     private boolean isProbedAs(HostProbe.Result result, InstanceId standby) {
-        return observations.node(standby).probed(address()).filter(result::equals).isPresent();
+        return observations
+                .node(standby)
+                .probed(address())
+                .filter(result::equals)
+                .isPresent();
     }
 
     /** A decider that began after the network was cut has only the recorded membership to go by. */

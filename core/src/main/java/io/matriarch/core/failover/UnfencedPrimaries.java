@@ -3,13 +3,12 @@ package io.matriarch.core.failover;
 import io.matriarch.core.observation.Contact;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 
 /**
@@ -29,8 +28,8 @@ public final class UnfencedPrimaries {
             return List.of();
         }
         return state.leader()
-                .filter(leader ->
-                        observations.isHeldBy(leader.instance()) && observations.recordedEpoch().equals(leader.epoch()))
+                .filter(leader -> observations.isHeldBy(leader.instance())
+                        && observations.recordedEpoch().equals(leader.epoch()))
                 .map(leader -> state.instances().keySet().stream()
                         .filter(id -> !id.equals(leader.instance()) && mayStillWrite(observations.node(id), leader))
                         .toList())

@@ -3,12 +3,11 @@ package io.matriarch.core.failover;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.ReportChanges;
 import io.matriarch.core.observation.Timings;
-
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -26,7 +25,8 @@ public final class WalProgress {
     }
 
     /** For how long there has been none. The time before this decider began counts once it has watched enough, if the primary's agent accounts for it. */
-    static Duration absentFor(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    static Duration absentFor(
+            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         var primary = observations.node(leader.instance());
         // Its agent reports that commits hang only after they have hung for that long.
         var healthy = primary.report().filter(AgentReport::commitsHang).isPresent()
@@ -35,7 +35,8 @@ public final class WalProgress {
         var moved = state.instances().keySet().stream().flatMap(id -> observations.node(id).changes().walAt().stream());
         var watched = primary.changes()
                 .walAt()
-                .filter(_ -> primary.reportedAfter(observations.startedAt()) && hasWatchedEnough(state, observations, timings, now))
+                .filter(_ -> primary.reportedAfter(observations.startedAt())
+                        && hasWatchedEnough(state, observations, timings, now))
                 .orElse(observations.startedAt());
         var last = Stream.of(moved, healthy.stream(), Stream.of(watched, leader.since()))
                 .flatMap(moments -> moments)
@@ -45,7 +46,8 @@ public final class WalProgress {
     }
 
     /** One failed probe is no hang. An earlier decider's suspicion replaces the watch, if every standby shows where its WAL ends. */
-    private static boolean hasWatchedEnough(ClusterState state, Observations observations, Timings timings, Instant now) {
+    private static boolean hasWatchedEnough(
+            ClusterState state, Observations observations, Timings timings, Instant now) {
         if (!now.isBefore(observations.startedAt().plus(timings.tolerance()))) {
             return true;
         }
@@ -62,7 +64,8 @@ public final class WalProgress {
     }
 
     /** Whether there has been none for so long that the primary has to be replaced to keep {@code pg_rto}. */
-    static boolean isHung(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    static boolean isHung(
+            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
         return absentFor(state, leader, observations, timings, now).compareTo(timings.stall()) >= 0;
     }
 

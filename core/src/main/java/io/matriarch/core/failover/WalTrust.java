@@ -2,12 +2,11 @@ package io.matriarch.core.failover;
 
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.ReportChanges;
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.wal.WalDamage;
 import io.matriarch.protocol.wal.WalPosition;
-import io.matriarch.protocol.state.HostEligibility;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,7 +22,8 @@ record WalTrust(ClusterState state, Observations observations) {
 
     /** Why {@code id} may lack WAL that it has acknowledged. */
     Optional<String> damage(InstanceId id) {
-        return observations.node(id)
+        return observations
+                .node(id)
                 .storage()
                 .damage()
                 .map(WalDamage::sentence)
@@ -41,7 +41,8 @@ record WalTrust(ClusterState state, Observations observations) {
         if (observations.node(id).isOfAnotherSystem(state)) {
             return Optional.of("its data directory has a different system identifier");
         }
-        return observations.node(id)
+        return observations
+                .node(id)
                 .postgres()
                 .filter(server -> switch (server.state()) {
                     case ABSENT, CLONING -> true;
@@ -54,7 +55,11 @@ record WalTrust(ClusterState state, Observations observations) {
 
     /** Set if its WAL is not the primary's, so that their positions cannot be compared. */
     Optional<String> divergence(InstanceId id) {
-        return observations.node(id).storage().kept().map(wal -> "it keeps %s, which the primary lacks".formatted(wal.words()));
+        return observations
+                .node(id)
+                .storage()
+                .kept()
+                .map(wal -> "it keeps %s, which the primary lacks".formatted(wal.words()));
     }
 
     /** The position on the primary's timeline that {@code id} has reported before and is now behind. */

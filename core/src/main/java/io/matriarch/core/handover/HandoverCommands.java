@@ -2,19 +2,18 @@ package io.matriarch.core.handover;
 
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.leadership.PauseDecider;
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.handover.HandoverKind;
-import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.handover.HandoverStep;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,25 +1,24 @@
 package io.matriarch.core.handover;
 
-
 import io.matriarch.core.decision.Admission;
+import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Exit;
 import io.matriarch.core.decision.Operation.Progress;
-import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.core.decision.LostHosts;
-import io.matriarch.protocol.state.Handover;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
-import io.matriarch.protocol.handover.HandoverKind;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.handover.HandoverKind;
 import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.state.Handover;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,31 +1,30 @@
 package io.matriarch.core.handover;
 
-import io.matriarch.core.observation.Streaming;
-
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Contact;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Handover;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.core.observation.Streaming;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Handover;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -186,7 +185,8 @@ public final class HandoverProgress {
     }
 
     private List<ClusterEvent> waiting(String why) {
-        var isUnrecorded = handover.problem().filter(known -> known.endsWith(why)).isEmpty();
+        var isUnrecorded =
+                handover.problem().filter(known -> known.endsWith(why)).isEmpty();
         return isUnrecorded && !now.isBefore(handover.since().plus(QUIET)) ? problem(why) : List.of();
     }
 
@@ -280,13 +280,18 @@ public final class HandoverProgress {
 
     private Optional<String> whyNotStandby(InstanceId id) {
         // One that has stopped is started when it is moved.
-        var isStopped =
-                observations.node(id).postgres().filter(PostgresReport::isStopped).isPresent();
-        return unless(id, isStopped || observations.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
+        var isStopped = observations
+                .node(id)
+                .postgres()
+                .filter(PostgresReport::isStopped)
+                .isPresent();
+        return unless(
+                id, isStopped || observations.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
     }
 
     private Optional<String> whyNotPrimary(InstanceId id) {
-        var serves = observations.node(id)
+        var serves = observations
+                .node(id)
                 .currentReport()
                 .filter(report -> state.isStandby() ? report.holdsKeyAsStandby() : report.servesWrites())
                 .isPresent();
@@ -303,7 +308,8 @@ public final class HandoverProgress {
 
     private Optional<String> whyNotManaged(InstanceId id) {
         var isSettled = state.standbys().isEmpty()
-                || observations.standbysOf(state.epoch())
+                || observations
+                        .standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
         return whyNotPrimary(id)
@@ -317,7 +323,8 @@ public final class HandoverProgress {
 
     private boolean isConfigured(InstanceId id) {
         return !hasHandsOff(observations.node(id))
-                && observations.node(id)
+                && observations
+                        .node(id)
                         .postgres()
                         .flatMap(PostgresReport::parameters)
                         .filter(parameters -> parameters.isOf(state.settingsOf(id))

@@ -1,31 +1,30 @@
 package io.matriarch.core.handover;
 
-
-import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.text.MemberNames;
-import io.matriarch.core.observation.Contact;
+import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.failover.LeaderCondition;
+import io.matriarch.core.observation.Contact;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.Handover;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
-import io.matriarch.protocol.handover.HandoverKind;
-import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
-import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
+import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.handover.HandoverKind;
+import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.upgrade.LegacyEventTexts;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.Handover;
+import io.matriarch.protocol.upgrade.LegacyEventTexts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,14 +109,16 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
             return List.of();
         }
         var policyCanFence = standbys.isEmpty()
-                || observations.standbysOf(state.epoch())
+                || observations
+                        .standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
         if (policyCanFence) {
             return resuming(why);
         }
         if (!LostHosts.isPrimarySilent(context)
-                || standbys.stream().anyMatch(id -> observations.node(id).currentReport().isEmpty())
+                || standbys.stream()
+                        .anyMatch(id -> observations.node(id).currentReport().isEmpty())
                 || mayLackCommits()) {
             return List.of();
         }
@@ -140,7 +141,8 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     /** A Patroni that is not strict may have committed alone until the agent took over, so before any position that the agent has reported. */
     private boolean mayLackCommits() {
         var observations = context.observations();
-        var reported = observations.node(primary())
+        var reported = observations
+                .node(primary())
                 .report()
                 .flatMap(report -> report.postgres().position());
         return !SyncPolicy.of(context.state().settings()).strict()
@@ -169,7 +171,8 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                     Duration.between(observations.node(primary()).reportedAt().orElse(gone.since()), context.now()),
                     gone.hostAnswers());
         }
-        var lastHealthyAt = observations.node(primary())
+        var lastHealthyAt = observations
+                .node(primary())
                 .lastHealthyAt()
                 .filter(leader.since()::isBefore)
                 .orElse(leader.since());
@@ -255,7 +258,9 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     private boolean isPrimaryStopped() {
         var node = context.observations().node(primary());
         return node.reportedAfter(handover.startedAt())
-                && node.currentReport().filter(report -> report.postgres().isStopped()).isPresent();
+                && node.currentReport()
+                        .filter(report -> report.postgres().isStopped())
+                        .isPresent();
     }
 
     private InstanceId primary() {

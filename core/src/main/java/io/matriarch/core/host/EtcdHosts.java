@@ -1,6 +1,5 @@
 package io.matriarch.core.host;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Collection;
 import java.util.List;

@@ -1,12 +1,11 @@
 package io.matriarch.core.host;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,27 +1,26 @@
 package io.matriarch.core.host;
 
-
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.decision.CommandDecider;
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.host.HostWork.Phase;
 import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceOverrides;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.spec.InstanceOverrides;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -58,14 +57,15 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
                 at(operation, phase, work -> accepted(failed(work, why)));
             case HostRequest.Undrain() -> undrain();
             case HostRequest.Promote() ->
-                decider.decide(context.withState(consenting(context.state(), instance)),
+                decider.decide(
+                        context.withState(consenting(context.state(), instance)),
                         new ClusterCommand.Switchover(Optional.of(instance)));
         };
     }
 
     private Decision at(OperationId operation, Phase phase, Function<HostWork, Decision> step) {
-        return work().filter(
-                        work -> work.order().operation().equals(operation) && work.phase() == phase && !work.awaitsOperator())
+        return work().filter(work ->
+                        work.order().operation().equals(operation) && work.phase() == phase && !work.awaitsOperator())
                 .map(step)
                 .orElseGet(() -> nothingToDo("the host of %s has left that phase"));
     }
@@ -127,7 +127,8 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
                 old.role().mayBePromoted() ? DeclaredRole.REPLICA : old.role(),
                 old.tags(),
                 own);
-        if (context.state().isLedBy(instance) && !context.observations().node(instance).isAttached()) {
+        if (context.state().isLedBy(instance)
+                && !context.observations().node(instance).isAttached()) {
             return notReady("its primary %s is unreachable, so there is nothing to clone".formatted(instance));
         }
         var building = begun(
@@ -149,9 +150,7 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
     }
 
     private Decision after(ClusterCommand command, HostWork next) {
-        var decision = decider.decideAutomatic(context,
-                command,
-                "the host of %s is drained".formatted(instance));
+        var decision = decider.decideAutomatic(context, command, "the host of %s is drained".formatted(instance));
         return decision instanceof Decision.Accepted(var _, var events)
                 ? new Decision.Accepted(
                         Optional.of(next.order().operation()),

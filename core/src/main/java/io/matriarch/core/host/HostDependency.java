@@ -1,14 +1,13 @@
 package io.matriarch.core.host;
 
-
-import io.matriarch.core.observation.Streaming;
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.replication.NeededStandbys;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.state.HostEligibility;
 import java.util.ArrayList;
 import java.util.List;

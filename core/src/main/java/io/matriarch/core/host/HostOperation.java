@@ -1,15 +1,14 @@
 package io.matriarch.core.host;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.access.ApiRole;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.host.HostWork.Phase;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

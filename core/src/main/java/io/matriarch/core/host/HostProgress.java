@@ -1,31 +1,30 @@
 package io.matriarch.core.host;
 
-
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.decision.CommandDecider;
-import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.observation.StandbyCondition;
+import io.matriarch.core.decision.Operation;
 import io.matriarch.core.drain.Drain;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.Membership;
+import io.matriarch.core.observation.StandbyCondition;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.report.IntegrityReport;
-import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.host.HostWork.Phase;
 import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
 import java.time.Duration;
 import java.time.Instant;
@@ -194,9 +193,8 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
 
     /** Its data stay on the host. */
     private List<ClusterEvent> removal(CommandDecider decider) {
-        return decider.decideAutomatic(context,
-                                new ClusterCommand.RemoveInstance(member.id(), false),
-                                "its host is replaced")
+        return decider.decideAutomatic(
+                                context, new ClusterCommand.RemoveInstance(member.id(), false), "its host is replaced")
                         instanceof Decision.Accepted(var _, var events)
                 ? events
                 : List.of();
@@ -225,8 +223,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
             return true;
         }
         var server = node.postgres().orElseThrow();
-        var primary =
-                context.observations().node(state.leader().orElseThrow().instance()).postgres();
+        var primary = context.observations()
+                .node(state.leader().orElseThrow().instance())
+                .postgres();
         return one.membership() == Membership.JOINED
                 && StandbyCondition.isAsDeclared(state, context.observations(), one)
                 && (!one.spec().mayBePromoted()
@@ -268,7 +267,9 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     }
 
     boolean failsAtDeadline() {
-        return !work.awaitsOperator() && work.phase().isWithin(Phase.LEAVING, Phase.REBOOTING) && work.phase() != Phase.PATCHING;
+        return !work.awaitsOperator()
+                && work.phase().isWithin(Phase.LEAVING, Phase.REBOOTING)
+                && work.phase() != Phase.PATCHING;
     }
 
     Instant deadline() {

@@ -1,10 +1,9 @@
 package io.matriarch.core.host;
 
-
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.host.HostWork.Phase;
+import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,18 +1,17 @@
 package io.matriarch.core.instance;
 
 import io.matriarch.core.disk.DiskFullSwitchover;
-
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.wal.WalDamage;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +36,8 @@ public final class HealthProgress {
                                     .map(step.at()::isAfter)
                                     .orElse(true))
                             .forEach(step -> events.add(new DiskStageReached(instance.id(), step, now))));
-            observations.node(instance.id())
+            observations
+                    .node(instance.id())
                     .currentReport()
                     .filter(report -> hasLasted(observations.node(instance.id()), wait(state, report), now))
                     .filter(report -> !isRecorded(report, instance))
@@ -85,7 +85,8 @@ public final class HealthProgress {
             return damage(report).equals(instance.ailment());
         }
         return report.ailment()
-                .map(condition -> instance.ailment().filter(condition::isRecordedAs).isPresent())
+                .map(condition ->
+                        instance.ailment().filter(condition::isRecordedAs).isPresent())
                 .orElseGet(instance.ailment()::isEmpty);
     }
 

@@ -1,13 +1,12 @@
 package io.matriarch.core.instance;
 
-
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,8 @@ public final class RebuildProgress {
     public static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            var reported = observations.node(instance.id())
+            var reported = observations
+                    .node(instance.id())
                     .currentReport()
                     .flatMap(AgentReport::storage)
                     .orElse(StorageReport.NONE)

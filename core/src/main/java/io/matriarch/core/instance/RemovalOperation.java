@@ -1,19 +1,18 @@
 package io.matriarch.core.instance;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Progress;
-import io.matriarch.core.decision.Requested;
 import io.matriarch.core.decision.OperationEndings;
+import io.matriarch.core.decision.Requested;
 import io.matriarch.core.text.MemberNames;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.Removal;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.Removal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;

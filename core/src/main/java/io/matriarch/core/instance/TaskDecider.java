@@ -1,21 +1,20 @@
 package io.matriarch.core.instance;
 
-
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.protocol.backup.BackupType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -114,7 +113,8 @@ public record TaskDecider(ClusterState state, Observations observations, Instant
                 .filter(id -> state.instance(id)
                         .filter(instance -> instance.spec().role().mayBePromoted())
                         .isPresent())
-                .filter(id -> observations.node(id)
+                .filter(id -> observations
+                        .node(id)
                         .currentReport()
                         .flatMap(AgentReport::archive)
                         .filter(archive -> !archive.backups().isEmpty())
@@ -124,7 +124,8 @@ public record TaskDecider(ClusterState state, Observations observations, Instant
     }
 
     public Decision reinit(InstanceId id) {
-        var keepsWal = state.isStandby() && observations.node(id).storage().kept().isPresent();
+        var keepsWal =
+                state.isStandby() && observations.node(id).storage().kept().isPresent();
         return state.isLedBy(id) && !keepsWal
                 ? new Decision.Refused(new Refusal.LeadsTheCluster(id))
                 : startTask(id, TaskKind.REINIT);

@@ -1,27 +1,26 @@
 package io.matriarch.core.instance;
 
-
+import io.matriarch.core.backup.RestoreProgress;
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Progress;
-import io.matriarch.core.backup.RestoreProgress;
 import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.drain.Drain;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.access.ApiRole;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.member.InstanceTask;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.SwitchoverEvents.TerminationDecided;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.member.TaskKind;
-import io.matriarch.protocol.event.SwitchoverEvents.TerminationDecided;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -134,7 +133,8 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
 
     /** An unreachable primary may be working. If it is not, the failover ends its task. */
     private boolean awaitsAgent() {
-        return !context.observations().node(instance).isAttached() && !context.state().isLedBy(instance);
+        return !context.observations().node(instance).isAttached()
+                && !context.state().isLedBy(instance);
     }
 
     private Instant agentDeadline() {
@@ -170,7 +170,8 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
     private boolean commitsWait() {
         return context.state()
                 .leader()
-                .flatMap(leader -> context.observations().node(leader.instance()).currentReport())
+                .flatMap(
+                        leader -> context.observations().node(leader.instance()).currentReport())
                 .filter(AgentReport::commitsWait)
                 .isPresent();
     }

@@ -1,19 +1,18 @@
 package io.matriarch.core.instance;
 
-
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.backup.RestoreProgress;
-import io.matriarch.core.decision.OperationEndings;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
+import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.InstanceTask;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.InstanceTask;
 import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +43,7 @@ public final class TaskProgress {
         for (var instance : context.state().instances().values()) {
             if (instance.task().isPresent()) {
                 var task = new TaskOperation(
-                        context,
-                        instance.id(),
-                        instance.task().get());
+                        context, instance.id(), instance.task().get());
                 task.expiry().or(task::afterDrain).ifPresent(events::add);
             }
         }

@@ -1,11 +1,10 @@
 package io.matriarch.core.job;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.job.IntegrityState;
-import io.matriarch.protocol.job.SideJob;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.job.IntegrityState;
+import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,15 +1,14 @@
 package io.matriarch.core.job;
 
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.backup.BackrestOptions;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,7 +43,8 @@ public final class JobAssignments {
                 .flatMap(BackrestOptions::mirrored)
                 .isPresent();
         var primary = state.leader()
-                .map(leader -> context.observations().node(leader.instance()).storage().integrityOrNone())
+                .map(leader ->
+                        context.observations().node(leader.instance()).storage().integrityOrNone())
                 .orElse(IntegrityReport.NONE);
         var damaged = primary.archive().map(ArchiveHealth::damagedBackups).orElse(List.of());
         var orders = new TreeMap<InstanceId, JobOrders>();

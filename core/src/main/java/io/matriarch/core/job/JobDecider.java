@@ -1,22 +1,21 @@
 package io.matriarch.core.job;
 
-
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.recovery.ScratchSpace;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.recovery.ScratchSpace;
-import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.state.HostEligibility;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +56,8 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                                 (InstanceState member) -> context.state().isLedBy(member.id()))
                         .thenComparing(member ->
                                 !runsOn(context, member.id()) || member.spec().role() == DeclaredRole.DELAYED)
-                        .thenComparingInt(member -> member.integrityOrNone().jobs().size())
+                        .thenComparingInt(
+                                member -> member.integrityOrNone().jobs().size())
                         .thenComparing(member -> member.spec().mayBePromoted()))
                 .map(InstanceState::id)
                 .toList();
@@ -184,7 +184,8 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
                                 .map("; %s is left out: it is stopped or unreachable"::formatted)
                                 .collect(Collectors.joining())
                         + targets.stream()
-                                .filter(id -> HostEligibility.of(context.state(), id).needsConsent())
+                                .filter(id ->
+                                        HostEligibility.of(context.state(), id).needsConsent())
                                 .map(
                                         "; the promotion of %s still needs consent after a pass, which covers only the present keys of B-trees (docs/patching.md)"
                                                 ::formatted)

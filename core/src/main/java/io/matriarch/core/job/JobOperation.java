@@ -1,6 +1,5 @@
 package io.matriarch.core.job;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
@@ -8,8 +7,8 @@ import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Progress;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
@@ -144,8 +143,9 @@ public record JobOperation(DecisionContext context, IntegrityState.RunningJob ru
         if (result.isPresent()) {
             return Optional.of(new JobEnded(id(), host(), kind(), result.get(), false, now));
         }
-        var isLost =
-                running.open().isEmpty() && !context.observations().node(host()).isAttached() && !now.isBefore(agentDeadline());
+        var isLost = running.open().isEmpty()
+                && !context.observations().node(host()).isAttached()
+                && !now.isBefore(agentDeadline());
         return isLost
                 ? Optional.of(aborted(
                         host(),

@@ -1,16 +1,15 @@
 package io.matriarch.core.journal;
 
-
 import io.matriarch.core.journal.FoundCluster.Claim;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.wal.ForcedAdoption;
 import java.util.Comparator;
 import java.util.List;
@@ -156,7 +155,9 @@ public record EarlierData(FoundCluster found) {
     private Claim inNewEpoch(InstanceId id, int skipped) {
         return new Claim(
                 id,
-                new Epoch(JournalGap.highestEpoch(found.state(), found.observations()).value() + skipped));
+                new Epoch(JournalGap.highestEpoch(found.state(), found.observations())
+                                .value()
+                        + skipped));
     }
 
     /** Agents of 0.3.0 remember no leader. A later timeline and a later epoch then show that etcd has lost a change of primary. */

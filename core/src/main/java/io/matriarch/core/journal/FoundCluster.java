@@ -1,22 +1,8 @@
 package io.matriarch.core.journal;
 
-
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.NewerConfiguration;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.state.PasswordRotation;
-import io.matriarch.protocol.state.Rollout;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
@@ -24,15 +10,28 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.NewerConfiguration;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.site.SiteRecord;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.PasswordRotation;
+import io.matriarch.protocol.state.Rollout;
+import io.matriarch.protocol.state.Zones;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.ForcedAdoption;
 import io.matriarch.protocol.wal.FoundHistory;
-import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.LastLeader;
-import io.matriarch.protocol.etcd.EtcdMove;
-import io.matriarch.protocol.site.SiteRecord;
-import io.matriarch.protocol.rollout.Schedule;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,7 +53,8 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     /** The claim of the highest epoch; etcd's on a tie. An agent or the journal is ahead of etcd only where etcd has lost data. */
     Optional<Claim> leader() {
-        var recorded = JournalGap.lastHolder(observations).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
+        var recorded =
+                JournalGap.lastHolder(observations).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
         var reported = reports()
                 .flatMap(report -> report.heldEpoch().map(epoch -> new Claim(report.instance(), epoch)).stream());
         var journaled = state.leader().map(leader -> new Claim(leader.instance(), leader.epoch()));
@@ -136,7 +136,8 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     /** The agent's report, once it has inspected its server. */
     Optional<AgentReport> report(InstanceId id) {
-        return observations.node(id)
+        return observations
+                .node(id)
                 .currentReport()
                 .filter(report -> report.postgres().state() != ServerState.UNKNOWN
                         || report.postgres().system().isPresent());
@@ -306,7 +307,8 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
             return standbys(leader);
         }
         var others = state.instances().values().stream()
-                .filter(member -> member.spec().mayBeSynchronous() && !member.id().equals(leader.instance()))
+                .filter(member ->
+                        member.spec().mayBeSynchronous() && !member.id().equals(leader.instance()))
                 .map(InstanceState::id)
                 .toList();
         var running = others.stream()
@@ -322,7 +324,8 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     StandbySet standbys(Claim leader) {
         var members = state.instances().keySet();
-        return observations.standbysOf(leader.epoch())
+        return observations
+                .standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
                 .map(set -> members.containsAll(set.standbys())
                         ? set
@@ -369,7 +372,8 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     private List<Evidence> evidence() {
         var evidence = new ArrayList<Evidence>();
-        evidence.add(new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(observations), state.epoch(), now));
+        evidence.add(
+                new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(observations), state.epoch(), now));
         switch (observations.key()) {
             case LeaderKey.Held held -> evidence.add(new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now));
             case LeaderKey.Absent absent -> evidence.add(new Evidence.LeaderKeyAbsent(absent.revision(), now));
@@ -377,7 +381,8 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
         }
         state.instances().keySet().forEach(id -> evidence.add(evidenceOf(id)));
         JournalGap.newerConfiguration(state, observations).map(this::evidenceOf).ifPresent(evidence::add);
-        observations.applied()
+        observations
+                .applied()
                 .filter(_ -> JournalGap.needsInventory(state, observations))
                 .ifPresent(applied -> evidence.add(new Evidence.InventoryApplied(applied.at())));
         return evidence;

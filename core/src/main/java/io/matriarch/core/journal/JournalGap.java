@@ -1,14 +1,13 @@
 package io.matriarch.core.journal;
 
-
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.NewerConfiguration;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.Epoch;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -19,7 +18,8 @@ public final class JournalGap {
 
     /** Whether nothing may be decided from {@code state} until the cluster is adopted. */
     public static boolean exists(ClusterState state, Observations observations) {
-        return isProven(state, observations) || (observations.key() instanceof LeaderKey.Absent && lacksWitness(state, observations));
+        return isProven(state, observations)
+                || (observations.key() instanceof LeaderKey.Absent && lacksWitness(state, observations));
     }
 
     static boolean isProven(ClusterState state, Observations observations) {
@@ -43,7 +43,8 @@ public final class JournalGap {
                 && state.leader().isPresent()
                 && state.instances().keySet().stream()
                         .anyMatch(id -> observations.node(id).report().isEmpty())
-                && observations.attachedSince()
+                && observations
+                        .attachedSince()
                         .filter(first -> !now.isBefore(
                                 first.plus(Timings.of(state.settings()).tolerance())))
                         .isEmpty();
@@ -59,7 +60,8 @@ public final class JournalGap {
                 && state.handover().isEmpty()
                 && state.leader()
                         .filter(leader -> leader.since().isBefore(observations.startedAt()))
-                        .filter(leader -> observations.node(leader.instance())
+                        .filter(leader -> observations
+                                .node(leader.instance())
                                 .report()
                                 .filter(report -> !report.accepted().equals(Epoch.NONE)
                                         && report.accepted().isBefore(leader.epoch()))
@@ -80,7 +82,8 @@ public final class JournalGap {
     private static boolean hasEarlierData(ClusterState state, Observations observations) {
         return EarlierData.concerns(state)
                 && state.instances().keySet().stream()
-                        .anyMatch(id -> observations.node(id)
+                        .anyMatch(id -> observations
+                                .node(id)
                                 .currentReport()
                                 .flatMap(report -> report.postgres().system())
                                 .isPresent());
@@ -109,7 +112,8 @@ public final class JournalGap {
 
     /** The highest epoch of the journal, etcd and the agents. An epoch is in the journal before it is anywhere else. */
     static Epoch highestEpoch(ClusterState state, Observations observations) {
-        var highest = state.epoch().isBefore(observations.recordedEpoch()) ? observations.recordedEpoch() : state.epoch();
+        var highest =
+                state.epoch().isBefore(observations.recordedEpoch()) ? observations.recordedEpoch() : state.epoch();
         for (var node : observations.nodes().values()) {
             var accepted = node.report().map(AgentReport::accepted).orElse(Epoch.NONE);
             highest = highest.isBefore(accepted) ? accepted : highest;

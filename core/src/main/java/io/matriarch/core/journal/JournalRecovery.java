@@ -1,29 +1,28 @@
 package io.matriarch.core.journal;
 
-
 import io.matriarch.core.decision.Decision;
-import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Reaction;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.NewerConfiguration;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.report.NewerConfiguration;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.state.SitePair;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -214,7 +213,8 @@ public final class JournalRecovery {
 
     /** An instance is dropped only if neither the hosts nor the inventory know it: it was removed after the journal's last event. */
     private List<ClusterEvent> membershipChanges(NewerConfiguration newer) {
-        var declared = observations.applied().map(Observations.Applied::instances).orElse(List.of());
+        var declared =
+                observations.applied().map(Observations.Applied::instances).orElse(List.of());
         var events = new ArrayList<ClusterEvent>();
         for (var id : state.instances().keySet()) {
             if (!declared.contains(id) && Member.of(id, newer.members()).isEmpty()) {
@@ -247,8 +247,8 @@ public final class JournalRecovery {
     }
 
     private Step adopt(FoundCluster.Claim leader, boolean isForced) {
-        var holder =
-                JournalGap.lastHolder(observations).filter(name -> found.member(name).isEmpty());
+        var holder = JournalGap.lastHolder(observations)
+                .filter(name -> found.member(name).isEmpty());
         if (holder.isPresent() && observations.key() instanceof LeaderKey.Held) {
             return new Step.Wait("the leader key is held by %s, which is not in the inventory".formatted(holder.get()));
         }

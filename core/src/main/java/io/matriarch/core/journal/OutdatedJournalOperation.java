@@ -1,15 +1,14 @@
 package io.matriarch.core.journal;
 
-import io.matriarch.core.decision.Decision;
-
 import io.matriarch.core.decision.Admission;
+import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Progress;
-import io.matriarch.core.decision.Requested;
-import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.OperationEndings;
+import io.matriarch.core.decision.Requested;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
@@ -81,8 +80,8 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
                 .filter(server -> !server.isStopped())
                 .isPresent());
         return running.isEmpty()
-                ? Optional.of(
-                        OperationEndings.removalKeepingData(context, "the cluster's registration; its data stay on the hosts"))
+                ? Optional.of(OperationEndings.removalKeepingData(
+                        context, "the cluster's registration; its data stay on the hosts"))
                 : Optional.empty();
     }
 

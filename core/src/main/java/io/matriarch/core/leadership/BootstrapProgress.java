@@ -1,13 +1,12 @@
 package io.matriarch.core.leadership;
 
 import io.matriarch.core.decision.Reaction;
-
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -37,7 +36,8 @@ final class BootstrapProgress implements ChangeProgress {
     @Override
     public Reaction react() {
         // Standbys clone from it next, and need the role and the slots that it creates first.
-        var promoted = candidate.promotedReport()
+        var promoted = candidate
+                .promotedReport()
                 .filter(report -> state.isStandby() || report.postgres().isWritable())
                 .filter(report -> report.activity().isEmpty());
         if (promoted.isPresent()) {
@@ -53,8 +53,10 @@ final class BootstrapProgress implements ChangeProgress {
                             promoted.get()
                                     .outcomeOf(AgentReport.Outcome.FIRST)
                                     .flatMap(AgentReport.Outcome::recovered)
-                                    .filter(_ ->
-                                            state.settings().databaseSettings().origin().isPresent())))
+                                    .filter(_ -> state.settings()
+                                            .databaseSettings()
+                                            .origin()
+                                            .isPresent())))
                     : Reaction.none();
         }
         return change.epoch().isBefore(observations.recordedEpoch())

@@ -1,20 +1,19 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.failover.FailoverPolicy;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.state.TimelineNumbers;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.TimelineNumbers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -106,9 +105,7 @@ final class CandidateProgress {
     private Duration promotionTimeout() {
         var usual = observations.isHeldBy(candidate)
                 ? timings.promotion().plus(timings.restart())
-                : mayKeyBeTaken()
-                        ? timings.promotion().plus(timings.lease().ttl())
-                        : timings.promotion();
+                : mayKeyBeTaken() ? timings.promotion().plus(timings.lease().ttl()) : timings.promotion();
         return usual.multipliedBy(timeoutFactor());
     }
 

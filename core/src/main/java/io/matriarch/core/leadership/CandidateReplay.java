@@ -1,14 +1,13 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.wal.WalPosition;
 import java.time.Instant;
 import java.util.Optional;
@@ -51,12 +50,14 @@ public final class CandidateReplay {
     /** Whether the candidate is slow rather than stuck. */
     static boolean advances(ClusterState state, Observations observations, LeadershipChange change, Instant now) {
         return storage(observations, change).filter(StorageReport::replaying).isPresent()
-                && observations.node(change.subject())
+                && observations
+                        .node(change.subject())
                         .reportedAfter(now.minus(Timings.of(state.settings()).tolerance()));
     }
 
     private static Optional<StorageReport> storage(Observations observations, LeadershipChange change) {
-        return observations.node(change.subject())
+        return observations
+                .node(change.subject())
                 .currentReport()
                 .filter(word -> word.accepted().equals(change.epoch()))
                 .flatMap(AgentReport::storage);
@@ -96,6 +97,8 @@ public final class CandidateReplay {
                                         .filter(replayed -> replayed.isAtLeast(end))
                                         .isPresent())
                         .isPresent()
-                || (WalPosition.maySplitRecord(end) && candidate.isRunningStandby() && observations.isHeldBy(change.subject()));
+                || (WalPosition.maySplitRecord(end)
+                        && candidate.isRunningStandby()
+                        && observations.isHeldBy(change.subject()));
     }
 }

@@ -1,11 +1,10 @@
 package io.matriarch.core.leadership;
 
 import io.matriarch.core.decision.Reaction;
-
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 
 /** The state machine of one change of primary: its next events, by what the agents report, and its timeout. */
@@ -37,7 +36,9 @@ public sealed interface ChangeProgress permits BootstrapProgress, DetachProgress
 
     /** As {@link #maySendAssignments()}, and true without a change of primary. */
     static boolean maySendAssignments(ClusterState state, Observations observations, Instant now) {
-        return state.change().map(change -> of(state, observations, now, change).maySendAssignments()).orElse(true);
+        return state.change()
+                .map(change -> of(state, observations, now, change).maySendAssignments())
+                .orElse(true);
     }
 
     /** Whether {@code id} keeps its last assignment for now. */

@@ -1,19 +1,18 @@
 package io.matriarch.core.leadership;
 
-import io.matriarch.core.decision.Decision;
-
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.ClosedPrimary;
 import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.matriarch.core.leadership;
 
-import io.matriarch.core.decision.Decision;
-
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.job.IntegrityState;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,9 +43,8 @@ public final class DamagedPrimary {
                 || now.isBefore(leader.since().plus(SETTLED))) {
             return List.of();
         }
-        var decision = decider.decideAutomatic(context,
-                new ClusterCommand.Switchover(Optional.empty()),
-                leader.instance() + " has damaged pages");
+        var decision = decider.decideAutomatic(
+                context, new ClusterCommand.Switchover(Optional.empty()), leader.instance() + " has damaged pages");
         return decision instanceof Decision.Accepted(var _, var events)
                         && events.getLast() instanceof SwitchoverStarted started
                         && damage(state, started.to()).isEmpty()

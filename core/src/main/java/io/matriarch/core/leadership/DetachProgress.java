@@ -1,16 +1,15 @@
 package io.matriarch.core.leadership;
 
 import io.matriarch.core.decision.Reaction;
-
-import io.matriarch.core.failover.FailoverDecision;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.failover.DetachedStandbys;
+import io.matriarch.core.failover.FailoverDecision;
 import io.matriarch.core.failover.RecordedInputs;
-import io.matriarch.core.observation.Timings;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -64,7 +63,8 @@ final class DetachProgress implements ChangeProgress {
 
     @Override
     public Instant deadline() {
-        return CandidateProgress.later(change.lastStepAt(), observations.startedAt()).plus(timings.promotion());
+        return CandidateProgress.later(change.lastStepAt(), observations.startedAt())
+                .plus(timings.promotion());
     }
 
     @Override
@@ -81,7 +81,8 @@ final class DetachProgress implements ChangeProgress {
     }
 
     private boolean servesUnaware() {
-        return observations.node(change.from())
+        return observations
+                        .node(change.from())
                         .currentReport()
                         .filter(word -> word.servesWrites() && !word.commitsWait())
                         .isPresent()

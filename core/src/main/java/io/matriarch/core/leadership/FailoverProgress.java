@@ -1,16 +1,15 @@
 package io.matriarch.core.leadership;
 
-import io.matriarch.core.decision.Reaction;
-
 import io.matriarch.core.backup.RestoreProgress;
 import io.matriarch.core.decision.OperationEndings;
-import io.matriarch.core.observation.Observations;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.observation.FreeSpace;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -37,7 +36,8 @@ final class FailoverProgress implements ChangeProgress {
     public Reaction react() {
         var timeline = candidate.promotedTimeline();
         var system = RestoreProgress.systemRestored(state, change, now);
-        if (timeline.isPresent() && (system.isEmpty() || observations.node(change.to()).isAttached())) {
+        if (timeline.isPresent()
+                && (system.isEmpty() || observations.node(change.to()).isAttached())) {
             var promoted = FirstWrite.promoted(state, observations, change, timeline.get(), now);
             return system.map(restored -> Reaction.of(restored, promoted)).orElseGet(() -> Reaction.of(promoted));
         }
@@ -81,9 +81,7 @@ final class FailoverProgress implements ChangeProgress {
                 .map(observations::node)
                 .filter(node -> node.currentReport().isEmpty())
                 .filter(node -> !node.isAttached()
-                        || now.isBefore(node.contact()
-                                .since()
-                                .plus(timings.silence())))
+                        || now.isBefore(node.contact().since().plus(timings.silence())))
                 .isPresent();
     }
 
@@ -110,7 +108,8 @@ final class FailoverProgress implements ChangeProgress {
         return state.suspicion().isPresent()
                 && observations.isHeldBy(leader)
                 && !FreeSpace.isExhausted(observations.node(leader))
-                && observations.node(leader)
+                && observations
+                        .node(leader)
                         .currentReport()
                         .filter(word -> word.servesWrites() && word.accepted().isBefore(change.epoch()))
                         .isPresent();
@@ -129,7 +128,8 @@ final class FailoverProgress implements ChangeProgress {
                 .isPresent();
         return isRenewed
                 && state.suspicion().isPresent()
-                && observations.node(leader)
+                && observations
+                        .node(leader)
                         .currentReport()
                         .filter(word ->
                                 word.postgres().isStopped() || !word.accepted().isBefore(change.epoch()))

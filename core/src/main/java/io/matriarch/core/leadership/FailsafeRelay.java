@@ -1,16 +1,15 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.failover.LossBound;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.report.FrozenPrimary;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -75,7 +74,8 @@ public final class FailsafeRelay {
     private void relay(FailsafeRequest appeal) {
         if (appeal.withdrawn()) {
             others(appeal).stream()
-                    .filter(other -> appealOf(other).filter(appeal::isSameSeries).isPresent())
+                    .filter(other ->
+                            appealOf(other).filter(appeal::isSameSeries).isPresent())
                     .forEach(other -> messages.put(other, new ToAgent.Consider(appeal)));
         } else if (isFromPrimary(appeal) && !isAboutToBeReplaced(appeal.leader())) {
             ask(appeal);
@@ -89,7 +89,8 @@ public final class FailsafeRelay {
     private boolean isAboutToBeReplaced(InstanceId primary) {
         return !state.paused()
                 && observations.key() instanceof LeaderKey.Absent
-                && observations.node(primary)
+                && observations
+                        .node(primary)
                         .postgres()
                         .filter(FrozenPrimary::isShownBy)
                         .isPresent()

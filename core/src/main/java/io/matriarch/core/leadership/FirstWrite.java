@@ -1,17 +1,16 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
 import io.matriarch.protocol.evidence.PhaseDuration.Phase;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +26,11 @@ public final class FirstWrite {
 
     /** The event for a candidate that has been promoted. */
     static ClusterEvent promoted(
-            ClusterState state, Observations observations, LeadershipChange.Failover failover, Timeline timeline, Instant now) {
+            ClusterState state,
+            Observations observations,
+            LeadershipChange.Failover failover,
+            Timeline timeline,
+            Instant now) {
         return state.isStandby() || isAcknowledged(observations, failover)
                 ? completed(failover, timeline, now)
                 : new LeaderPromoted(failover.operation(), failover.epoch(), failover.to(), timeline, now);
@@ -60,7 +63,8 @@ public final class FirstWrite {
     }
 
     private static boolean isAcknowledged(Observations observations, LeadershipChange.Failover failover) {
-        return observations.node(failover.to())
+        return observations
+                .node(failover.to())
                 .currentReport()
                 .filter(AgentReport::servesWrites)
                 .filter(report -> report.heldEpoch().equals(Optional.of(failover.epoch())))

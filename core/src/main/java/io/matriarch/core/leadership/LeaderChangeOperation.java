@@ -1,6 +1,5 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
@@ -9,9 +8,9 @@ import io.matriarch.core.decision.Operation.Progress;
 import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.drain.Drain;
 import io.matriarch.protocol.access.ApiRole;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +77,8 @@ public record LeaderChangeOperation(DecisionContext context, LeadershipChange ch
     }
 
     private Instant deadline() {
-        return ChangeProgress.of(context.state(), context.observations(), context.now(), change).deadline();
+        return ChangeProgress.of(context.state(), context.observations(), context.now(), change)
+                .deadline();
     }
 
     private Progress phase(String name, String waitsFor) {
@@ -108,11 +108,12 @@ public record LeaderChangeOperation(DecisionContext context, LeadershipChange ch
     @Override
     public Optional<Ending> force() {
         if (change instanceof LeadershipChange.Bootstrap) {
-            return Optional.of(
-                    OperationEndings.removalKeepingData(context, "the cluster's registration; its files stay on the hosts"));
+            return Optional.of(OperationEndings.removalKeepingData(
+                    context, "the cluster's registration; its files stay on the hosts"));
         }
         return OperationEndings.aborted(change, Ending.BY_OPERATOR, context.now())
-                .filter(_ -> abort().isEmpty() && context.observations().recordedEpoch().isBefore(change.epoch()))
+                .filter(_ -> abort().isEmpty()
+                        && context.observations().recordedEpoch().isBefore(change.epoch()))
                 .map(event -> withoutPrimary(event)
                         .orElseGet(() -> Ending.atOnce(
                                 "this attempt; there may be no writes until a primary is chosen again"
@@ -122,8 +123,7 @@ public record LeaderChangeOperation(DecisionContext context, LeadershipChange ch
 
     /** If a standby answers and cannot detach, one attempt follows the other at once, and the exit of the pending failover is never offered. */
     private Optional<Ending> withoutPrimary(ClusterEvent abandoned) {
-        var after =
-                context.withState(context.state().evolve(abandoned));
+        var after = context.withState(context.state().evolve(abandoned));
         return PendingFailover.in(after)
                 .filter(_ -> change instanceof LeadershipChange.Revocation)
                 // A first attempt that is only slow would lose nothing.

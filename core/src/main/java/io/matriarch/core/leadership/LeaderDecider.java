@@ -1,22 +1,19 @@
 package io.matriarch.core.leadership;
 
-import io.matriarch.core.replication.SlotReadiness;
-
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.replication.NeededStandbys;
-import io.matriarch.core.journal.JournalRecovery;
-import io.matriarch.core.journal.EarlierData;
 import io.matriarch.core.failover.CandidateRanking;
 import io.matriarch.core.failover.FailoverDecision;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.failover.LeaderCondition;
 import io.matriarch.core.failover.LossBound;
+import io.matriarch.core.journal.EarlierData;
+import io.matriarch.core.journal.JournalRecovery;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.replication.SlotReadiness;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
@@ -25,6 +22,8 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.wal.WalDamage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,7 +48,8 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
                     "its leader %s is unhealthy; use `matriarch failover` instead".formatted(leader.instance())));
         }
         if (!state.isStandby()
-                && !new PrimaryLease(new DecisionContext(state, observations, now, ids), leader.instance()).isRenewed()) {
+                && !new PrimaryLease(new DecisionContext(state, observations, now, ids), leader.instance())
+                        .isRenewed()) {
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
                     "its primary %s cannot renew its lease, so it could be stopped before its last WAL is shipped; restore its connection to etcd"
@@ -155,8 +155,8 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         var standbys = FailoverPolicy.detachable(state, leader, observations, now);
         var refusal = command.candidate().flatMap(candidate -> refusalOfCandidate(leader, candidate));
         if (refusal.isPresent() || standbys.isEmpty()) {
-            return new Decision.Refused(refusal.orElseGet(
-                    () -> new Refusal.NoCandidate(List.of(FailoverPolicy.quorumExplanation(state, leader, observations, now)))));
+            return new Decision.Refused(refusal.orElseGet(() -> new Refusal.NoCandidate(
+                    List.of(FailoverPolicy.quorumExplanation(state, leader, observations, now)))));
         }
         var operation = ids.next();
         return new Decision.Accepted(
@@ -224,7 +224,10 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         var recently = now.minus(timings().silence());
         var end = FailoverPolicy.lastKnownEnd(state, observations);
         return CandidateRanking.of(
-                state, leader, observations, new CandidateRanking.Requirements(recently, end, mayLackBytes, false, planned));
+                state,
+                leader,
+                observations,
+                new CandidateRanking.Requirements(recently, end, mayLackBytes, false, planned));
     }
 
     private static Optional<InstanceId> choose(CandidateRanking ranking, Optional<InstanceId> wanted) {

@@ -1,12 +1,11 @@
 package io.matriarch.core.leadership;
 
-import io.matriarch.core.decision.Decision;
-
 import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

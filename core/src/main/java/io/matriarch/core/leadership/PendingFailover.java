@@ -1,17 +1,16 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Exit;
 import io.matriarch.core.decision.Operation.Progress;
-import io.matriarch.core.decision.LostHosts;
-import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.Suspicion;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

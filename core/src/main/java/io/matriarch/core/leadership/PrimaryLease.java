@@ -1,9 +1,8 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 
 /**

@@ -1,19 +1,18 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.failover.CandidateRanking;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.failover.LeaderCondition;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,8 @@ public final class Promotion {
 
     public static Optional<PromotionStarted> event(
             ClusterState state, Observations observations, Instant now, IdGenerator ids) {
-        var isWanted = state.isStandby() && state.settings().databaseSettings().upstream().isEmpty();
+        var isWanted = state.isStandby()
+                && state.settings().databaseSettings().upstream().isEmpty();
         if (!isWanted || state.change().isPresent() || observations.key() instanceof LeaderKey.Unknown) {
             return Optional.empty();
         }
@@ -71,7 +71,8 @@ public final class Promotion {
         }
         var why = isLost(state, observations, change.to(), now)
                 ? Optional.of("%s is unreachable and has not been promoted".formatted(change.to()))
-                : failure.filter(_ -> outlastsItsTimeout(state, observations, change) && hasAttemptExpired(state, change, now));
+                : failure.filter(
+                        _ -> outlastsItsTimeout(state, observations, change) && hasAttemptExpired(state, change, now));
         return why.flatMap(reason -> substitute(state, observations, change.to(), change.startedAt())
                 .map(chosen -> new PromotionStarted(
                         change.operation(),
@@ -91,7 +92,8 @@ public final class Promotion {
     }
 
     /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
-    public static boolean outlastsItsTimeout(ClusterState state, Observations observations, LeadershipChange.Failover change) {
+    public static boolean outlastsItsTimeout(
+            ClusterState state, Observations observations, LeadershipChange.Failover change) {
         return change.upstream().isPresent()
                 && state.leader()
                         .filter(leader -> !hasBegun(leader, observations)
@@ -157,7 +159,8 @@ public final class Promotion {
     }
 
     /** Why a substitute will never get the leader key. */
-    public static Optional<String> overtaken(ClusterState state, Observations observations, LeadershipChange.Failover change) {
+    public static Optional<String> overtaken(
+            ClusterState state, Observations observations, LeadershipChange.Failover change) {
         return replacedEpoch(state, change)
                 .filter(standby -> standby.isBefore(observations.recordedEpoch())
                         && observations.recordedEpoch().isBefore(change.epoch()))

@@ -1,15 +1,14 @@
 package io.matriarch.core.leadership;
 
-
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.state.HostEligibility;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,8 +33,8 @@ record RecoveredFailover(
         if (hasWaitedForReports()) {
             return true;
         }
-        return replaced.map(leader ->
-                        (hasLostKey(leader) || isStoppedOrTold(leader)) && (!isRecovered() || (haveRivalsReported() && ahead().isEmpty())))
+        return replaced.map(leader -> (hasLostKey(leader) || isStoppedOrTold(leader))
+                        && (!isRecovered() || (haveRivalsReported() && ahead().isEmpty())))
                 .orElse(true);
     }
 
@@ -53,7 +52,8 @@ record RecoveredFailover(
     }
 
     private boolean isStoppedOrTold(InstanceId leader) {
-        return observations.node(leader)
+        return observations
+                .node(leader)
                 .currentReport()
                 .filter(word -> word.postgres().isStopped() || !word.accepted().isBefore(change.epoch()))
                 .isPresent();
@@ -67,7 +67,8 @@ record RecoveredFailover(
     private Stream<InstanceId> rivals() {
         return state.instances().values().stream()
                 .filter(instance ->
-                        new HostEligibility(state, instance).asCandidate().mayBePromoted() && !state.isLedBy(instance.id()))
+                        new HostEligibility(state, instance).asCandidate().mayBePromoted()
+                                && !state.isLedBy(instance.id()))
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(change.to()));
     }
@@ -83,7 +84,8 @@ record RecoveredFailover(
 
     private boolean hasCandidateReportedSince(InstanceId rival) {
         var chosen = observations.node(change.to()).reportedAt();
-        return observations.node(rival)
+        return observations
+                .node(rival)
                 .reportedAt()
                 .filter(at -> chosen.filter(since -> !since.isBefore(at)).isPresent())
                 .isPresent();
@@ -103,7 +105,8 @@ record RecoveredFailover(
 
     /** The server of {@code id}, if it accepts no writes and its agent has not received the change. */
     private Optional<PostgresReport> serverIfUntold(InstanceId id) {
-        return observations.node(id)
+        return observations
+                .node(id)
                 .currentReport()
                 .filter(word -> word.accepted().isBefore(change.epoch()))
                 .map(AgentReport::postgres)

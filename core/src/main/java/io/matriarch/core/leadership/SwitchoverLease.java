@@ -1,10 +1,9 @@
 package io.matriarch.core.leadership;
 
-
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.report.AgentReport;
 import java.util.Optional;
 
 /** What a switchover needs of etcd: the primary's lease has to outlast its demotion, and the successor has to acquire the leader key. */
@@ -17,13 +16,15 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
             return Optional.of(change.from() + " cannot renew its lease in etcd");
         }
         if (!observations.isHeldBy(change.from())
-                && context.hasLasted(observations.keySince(), context.timings().lease().ttl())) {
+                && context.hasLasted(
+                        observations.keySince(), context.timings().lease().ttl())) {
             return Optional.of(
                     observations.key() instanceof LeaderKey.Unknown(var why)
                             ? "etcd is unreachable: " + why
                             : change.from() + " no longer holds the leader key");
         }
-        return observations.node(change.to())
+        return observations
+                .node(change.to())
                 .currentReport()
                 .flatMap(AgentReport::ailment)
                 .filter(AgentReport.HealthCondition.OUT_OF_REACH_OF_ETCD::equals)

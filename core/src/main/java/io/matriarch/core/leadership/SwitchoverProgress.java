@@ -1,26 +1,25 @@
 package io.matriarch.core.leadership;
 
-import io.matriarch.core.decision.Reaction;
-import io.matriarch.core.observation.Streaming;
-import io.matriarch.core.replication.CommitWait;
-
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.OperationEndings;
-import io.matriarch.core.replication.MembershipProgress;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.drain.Drain;
 import io.matriarch.core.failover.LeaderCondition;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.Timings;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.Streaming;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.core.replication.CommitWait;
+import io.matriarch.core.replication.MembershipProgress;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.evidence.PhaseDuration.Phase;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -80,27 +79,30 @@ final class SwitchoverProgress implements ChangeProgress {
         if (withoutEtcd.isPresent()) {
             return abort(withoutEtcd.get());
         }
-        var checkpoint = observations.node(change.from()).currentReport().flatMap(word -> word.outcomeOf(change.operation()));
+        var checkpoint =
+                observations.node(change.from()).currentReport().flatMap(word -> word.outcomeOf(change.operation()));
         var awaitsCheckpoint = checkpoint.isEmpty() && !drain().cannotCheckpoint();
         if (awaitsCheckpoint || !drain().allowsStop()) {
             // The synchronous set does not change during a switchover.
             if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
-                    && observations.node(change.from())
+                    && observations
+                            .node(change.from())
                             .currentReport()
-                            .filter(report -> report.commitsWait() || CommitWait.awaitsFirstStandby(observations, leader))
+                            .filter(report ->
+                                    report.commitsWait() || CommitWait.awaitsFirstStandby(observations, leader))
                             .isPresent()
-                    && state.standbys().standbys().stream().anyMatch(id -> !Streaming.isConfirmed(state, observations, id))) {
+                    && state.standbys().standbys().stream()
+                            .anyMatch(id -> !Streaming.isConfirmed(state, observations, id))) {
                 return abort("commits wait for a synchronous standby");
             }
         }
         if (awaitsCheckpoint) {
             return now.isBefore(deadline())
                     ? Reaction.none()
-                    : abort("the primary did not complete a checkpoint within %d s".formatted(CHECKPOINT_TIMEOUT.toSeconds()));
+                    : abort("the primary did not complete a checkpoint within %d s"
+                            .formatted(CHECKPOINT_TIMEOUT.toSeconds()));
         }
-        var failure = checkpoint
-                .flatMap(AgentReport.Outcome::failure)
-                .filter(_ -> !drain().isCausedByFault());
+        var failure = checkpoint.flatMap(AgentReport.Outcome::failure).filter(_ -> !drain().isCausedByFault());
         if (failure.isPresent()) {
             return abort("the checkpoint on the primary failed: " + failure.get());
         }
@@ -114,8 +116,7 @@ final class SwitchoverProgress implements ChangeProgress {
                         ? Reaction.none()
                         : abort(change.from() + " cannot renew its lease in etcd");
             }
-            var events = drain()
-                    .then(
+            var events = drain().then(
                             List.of(new SwitchoverPrepared(change.operation(), change.from(), now)),
                             why -> abort(why).events());
             return events.isEmpty() && !now.isBefore(deadline())
@@ -153,7 +154,7 @@ final class SwitchoverProgress implements ChangeProgress {
         return now.isBefore(deadline())
                 ? Reaction.none()
                 : abort("the primary did not shut down within %d s"
-                                .formatted(timings.demotion().toSeconds()));
+                        .formatted(timings.demotion().toSeconds()));
     }
 
     private Reaction onPromotion(LeadershipChange.StoppedAt stopped) {
@@ -186,7 +187,8 @@ final class SwitchoverProgress implements ChangeProgress {
         return !state.isStandby()
                 && !(observations.key() instanceof LeaderKey.Unknown)
                 && observations.recordedEpoch().isBefore(change.epoch())
-                && observations.node(change.to())
+                && observations
+                        .node(change.to())
                         .report()
                         .filter(report -> report.heldEpoch().isEmpty())
                         .map(AgentReport::postgres)

@@ -1,12 +1,11 @@
 package io.matriarch.core.observation;
 
-
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Follow;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Optional;
 
 /**
@@ -45,8 +44,8 @@ public final class CascadingReplication {
         var leader = state.leader().orElseThrow();
         var id = follow.relay().get().instance();
         var relay = observations.node(id);
-        var isHeard =
-                relay.currentReport().isPresent() && observations.node(leader.instance()).currentReport().isPresent();
+        var isHeard = relay.currentReport().isPresent()
+                && observations.node(leader.instance()).currentReport().isPresent();
         var isDirect = isHeard
                 ? !relay.hasStreamedFrom(leader) && !Streaming.isConfirmed(state, observations, id)
                 : before.filter(last -> last instanceof Follow told

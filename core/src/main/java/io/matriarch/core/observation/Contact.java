@@ -1,6 +1,5 @@
 package io.matriarch.core.observation;
 
-
 import java.time.Instant;
 
 /** Whether there is a channel to an agent, and since when. */

@@ -1,11 +1,10 @@
 package io.matriarch.core.observation;
 
-
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.state.HostEligibility;
 import java.util.Optional;
 
@@ -50,7 +49,8 @@ public final class FreeSpace {
             return false;
         }
         var successors = state.instances().values().stream()
-                .filter(instance -> new HostEligibility(state, instance).asCandidate().mayBePromoted())
+                .filter(instance ->
+                        new HostEligibility(state, instance).asCandidate().mayBePromoted())
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(leader))
                 .map(observations::node)

@@ -1,6 +1,5 @@
 package io.matriarch.core.observation;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,9 +1,8 @@
 package io.matriarch.core.observation;
 
-
+import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;

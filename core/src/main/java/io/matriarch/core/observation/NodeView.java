@@ -1,23 +1,19 @@
 package io.matriarch.core.observation;
 
-
-import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.wal.WalDamage;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -112,8 +108,8 @@ public record NodeView(
 
     /** With what its agent saw before this decider began. */
     public NodeView withWalUnchangedSince(Instant since) {
-        return withChanges(
-                new ReportChanges(Optional.of(since), changes.healthAt(), changes.fencedSinceReport(), changes.highest()));
+        return withChanges(new ReportChanges(
+                Optional.of(since), changes.healthAt(), changes.fencedSinceReport(), changes.highest()));
     }
 
     public NodeView withActivity(String what) {

@@ -1,6 +1,5 @@
 package io.matriarch.core.observation;
 
-
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -126,7 +125,12 @@ public record Observations(
 
     public Observations keySeen(LeaderKey answer, Instant at) {
         return new Observations(
-                startedAt, nodes, answer, isSameAnswer(key, answer) ? keySince : at, latest(recordedEpoch, answer), applied);
+                startedAt,
+                nodes,
+                answer,
+                isSameAnswer(key, answer) ? keySince : at,
+                latest(recordedEpoch, answer),
+                applied);
     }
 
     /** The same for a decider that takes over at {@code at}, and has been listening before. */

@@ -1,20 +1,19 @@
 package io.matriarch.core.observation;
 
-
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.SlotReport;
-import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.ResourceHeadroom;
+import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.drain.ClientsReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +34,11 @@ public final class RecordedObservations {
         var nodes = state.instances().keySet().stream()
                 .map(id -> node(id, observations.node(id), state.isLedBy(id), withSlots))
                 .toList();
-        return new Observed(observations.startedAt(), key(observations.key(), observations.keySince()), observations.recordedEpoch(), nodes);
+        return new Observed(
+                observations.startedAt(),
+                key(observations.key(), observations.keySince()),
+                observations.recordedEpoch(),
+                nodes);
     }
 
     private static Observed.Key key(LeaderKey key, Instant since) {
@@ -221,8 +224,8 @@ public final class RecordedObservations {
                 report.ailment(),
                 List.of(),
                 report.failsafeFor()
-                        .map(leader ->
-                                new FailsafeRequest(leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false)),
+                        .map(leader -> new FailsafeRequest(
+                                leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false)),
                 archive,
                 report.probe(),
                 Optional.empty(),

@@ -1,9 +1,8 @@
 package io.matriarch.core.observation;
 
-
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.wal.WalPosition;
 import java.time.Instant;

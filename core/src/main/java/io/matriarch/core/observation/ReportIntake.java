@@ -1,9 +1,8 @@
 package io.matriarch.core.observation;
 
-
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.ArrayList;
 
@@ -12,7 +11,8 @@ public final class ReportIntake {
 
     private ReportIntake() {}
 
-    public static Observations add(ClusterState state, Observations observations, InstanceId id, AgentReport report, Instant now) {
+    public static Observations add(
+            ClusterState state, Observations observations, InstanceId id, AgentReport report, Instant now) {
         return state.isLedBy(id)
                 ? withStreaming(state, observations.with(id, node -> node.reported(report, now)), now)
                 : observations.with(id, node -> standby(state, observations, id, node.reported(report, now), now));
@@ -21,7 +21,8 @@ public final class ReportIntake {
     private static NodeView standby(
             ClusterState state, Observations observations, InstanceId id, NodeView standby, Instant now) {
         return state.leader()
-                        .filter(leader -> Streaming.isConfirmed(state, observations.node(leader.instance()), id, standby))
+                        .filter(leader ->
+                                Streaming.isConfirmed(state, observations.node(leader.instance()), id, standby))
                         .isPresent()
                 ? standby.streaming(now)
                 : standby;

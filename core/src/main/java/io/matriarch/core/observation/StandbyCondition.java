@@ -1,10 +1,9 @@
 package io.matriarch.core.observation;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.core.observation;
 
-
 import io.matriarch.protocol.leadership.StandbyRecord;
 
 /**

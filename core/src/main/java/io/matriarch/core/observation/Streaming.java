@@ -1,12 +1,11 @@
 package io.matriarch.core.observation;
 
-
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -27,14 +26,17 @@ public final class Streaming {
         var leader = observations.node(state.leader().get().instance());
         return isConfirmed(state, leader, instance, observations.node(instance))
                 || CascadingReplication.upstreamOf(state, instance)
-                        .filter(relay -> isCascaded(state, leader, observations.node(relay.id()), instance, observations.node(instance)))
+                        .filter(relay -> isCascaded(
+                                state, leader, observations.node(relay.id()), instance, observations.node(instance)))
                         .isPresent();
     }
 
     /** The same, by a recent report of {@code instance}. The last one of a host that has just been lost still says that it streams. */
-    public static boolean isConfirmedNow(ClusterState state, Observations observations, InstanceId instance, Instant now) {
+    public static boolean isConfirmedNow(
+            ClusterState state, Observations observations, InstanceId instance, Instant now) {
         var recently = now.minus(Timings.of(state.settings()).silence().multipliedBy(2));
-        return isConfirmed(state, observations, instance) && observations.node(instance).reportedAfter(recently);
+        return isConfirmed(state, observations, instance)
+                && observations.node(instance).reportedAfter(recently);
     }
 
     /** For a cascading standby: its upstream receives WAL on the primary's timeline, and confirms it. */

@@ -1,6 +1,5 @@
 package io.matriarch.core.observation;
 
-
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;

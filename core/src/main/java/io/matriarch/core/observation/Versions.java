@@ -1,10 +1,9 @@
 package io.matriarch.core.observation;
 
-
+import io.matriarch.protocol.postgres.ServerVersion;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.postgres.ServerVersion;
 import java.util.Optional;
 
 /** The versions of PostgreSQL that agents report. Both are known only while the server runs. */

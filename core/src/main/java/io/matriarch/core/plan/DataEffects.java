@@ -1,31 +1,30 @@
 package io.matriarch.core.plan;
 
-import io.matriarch.core.decision.Harm;
-
 import io.matriarch.core.catalog.CatalogPlans;
+import io.matriarch.core.decision.Harm;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.core.site.SiteDestructions;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.core.upgrade.UpgradeRollback;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
-import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.state.SitePair;
-import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +58,12 @@ record DataEffects(PlanDraft plan) {
         var candidates = plan.before.members(id -> NeededStandbys.runs(plan.before, id)
                 && HostEligibility.of(plan.state(), id).asCandidate().mayBePromoted());
         var mostAdvanced = candidates.stream()
-                .max(Comparator.comparing(id ->
-                        plan.before.observations().node(id).position().map(Lsn::value).orElse(0L)));
+                .max(Comparator.comparing(id -> plan.before
+                        .observations()
+                        .node(id)
+                        .position()
+                        .map(Lsn::value)
+                        .orElse(0L)));
         started.candidate().or(() -> mostAdvanced).ifPresent(plan::promote);
         lose(started.from(), candidates);
     }
@@ -86,7 +89,8 @@ record DataEffects(PlanDraft plan) {
     }
 
     private Stream<String> slots(InstanceId id) {
-        return plan.before.observations().node(id).postgres().stream().flatMap(server -> server.userSlots().ready().stream());
+        return plan.before.observations().node(id).postgres().stream()
+                .flatMap(server -> server.userSlots().ready().stream());
     }
 
     void backup(ClusterCommand.Backup command) {

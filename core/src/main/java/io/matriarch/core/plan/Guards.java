@@ -1,17 +1,16 @@
 package io.matriarch.core.plan;
 
-
-import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.core.decision.CommandDecider;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.text.MemberNames;
 import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.wal.Destruction;
-import io.matriarch.protocol.host.HostRequest;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,14 +20,17 @@ public final class Guards {
     private Guards() {}
 
     /** @param events those with which the command was accepted */
-    public static Optional<Refusal> refusal(CommandDecider decider, DecisionContext before, CommandRequest request, List<ClusterEvent> events) {
+    public static Optional<Refusal> refusal(
+            CommandDecider decider, DecisionContext before, CommandRequest request, List<ClusterEvent> events) {
         return safeguard(decider, before, request.command(), events)
-                .or(() ->
-                        takenAway(request.command()).filter(_ -> !request.options().force()).flatMap(id -> lastStandby(before, id)));
+                .or(() -> takenAway(request.command())
+                        .filter(_ -> !request.options().force())
+                        .flatMap(id -> lastStandby(before, id)));
     }
 
     /** An {@code apply} goes by the setting that it declares, a removal by the one in force. */
-    private static Optional<Refusal> safeguard(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
+    private static Optional<Refusal> safeguard(
+            CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
         var name = before.state().name();
         if (command instanceof ClusterCommand.Apply(var spec) && spec.settings().isGuarded()) {
             return destroyed(decider, before, command, events, Destruction.Kind.DATABASE, Destruction.Kind.SCHEMA)
@@ -42,7 +44,12 @@ public final class Guards {
                 : Optional.empty();
     }
 
-    private static Optional<String> destroyed(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events, Destruction.Kind... kinds) {
+    private static Optional<String> destroyed(
+            CommandDecider decider,
+            DecisionContext before,
+            ClusterCommand command,
+            List<ClusterEvent> events,
+            Destruction.Kind... kinds) {
         return Planner.of(decider, before, command, events).destroys().stream()
                 .filter(one -> List.of(kinds).contains(one.kind()))
                 .map(Destruction::what)

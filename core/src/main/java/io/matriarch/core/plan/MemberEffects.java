@@ -1,21 +1,20 @@
 package io.matriarch.core.plan;
 
 import io.matriarch.core.decision.Harm;
-
-import io.matriarch.core.text.MemberNames;
-import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
-import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.rollout.RestartPlan;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -118,8 +117,8 @@ record MemberEffects(PlanDraft plan) {
             plan.clients("every connection is closed, and no new one is accepted");
             plan.harm(Harm.Kind.STOPS_CLUSTER, name, "stops the whole cluster " + name);
             all.stream().filter(_ -> removal.deleteData()).forEach(this::delete);
-            var unreachable =
-                    plan.before.members(id -> !plan.before.observations().node(id).isAttached());
+            var unreachable = plan.before.members(
+                    id -> !plan.before.observations().node(id).isAttached());
             if (!unreachable.isEmpty()) {
                 plan.warn((removal.deleteData()
                                 ? "the other members' data are deleted at once, and the removal waits for the unreachable %s"

@@ -1,19 +1,18 @@
 package io.matriarch.core.plan;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Harm;
 import io.matriarch.core.decision.Plan;
-
-import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.core.drain.DrainWarnings;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,36 +1,35 @@
 package io.matriarch.core.plan;
 
-import io.matriarch.core.decision.Plan;
-
-import io.matriarch.core.decision.Decision;
+import io.matriarch.core.catalog.CatalogPlans;
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.catalog.CatalogPlans;
-import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.decision.Plan;
 import io.matriarch.core.drain.DrainWarnings;
 import io.matriarch.core.replication.CommitWarning;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
-import io.matriarch.protocol.handover.HandoverStep;
-import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
+import io.matriarch.protocol.event.JobEvents.JobStarted;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleCancelled;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.spec.DefaultParameters;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.host.HostRequest;
-import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.ParameterChange;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,7 +58,8 @@ public final class Planner {
     }
 
     /** @param events those with which {@code command} was accepted */
-    public static Plan of(CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
+    public static Plan of(
+            CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
         var plan = new PlanDraft(before, events);
         CommitWarning.ofEvents(before.state(), events).ifPresent(plan::warn);
         DrainWarnings.of(before, events).forEach(plan::warn);
@@ -68,7 +68,9 @@ public final class Planner {
     }
 
     /** The plan of an {@code apply} that restarts those members, which only its caller can tell from their pending parameters. */
-    public static Plan of(CommandDecider decider, DecisionContext before,
+    public static Plan of(
+            CommandDecider decider,
+            DecisionContext before,
             ClusterCommand.Apply command,
             List<ClusterEvent> events,
             List<InstanceId> restarted) {
@@ -205,8 +207,7 @@ public final class Planner {
                     "schedule a %s for %s",
                     command.what().words(), command.due().get());
             var now = new ClusterCommand.Maintain(command.what());
-            if (decider.decide(plan.before, now)
-                    instanceof Decision.Accepted accepted) {
+            if (decider.decide(plan.before, now) instanceof Decision.Accepted accepted) {
                 plan.include(of(decider, plan.before, now, accepted.events()));
             }
         } else if (!events.isEmpty()) {

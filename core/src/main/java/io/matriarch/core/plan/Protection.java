@@ -1,18 +1,17 @@
 package io.matriarch.core.plan;
 
-
-import io.matriarch.core.replication.DurabilityMessages;
-import io.matriarch.core.text.MemberNames;
-import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.core.observation.CascadingReplication;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.replication.DurabilityMessages;
+import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.Zones;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.core.recovery;
 
-
 import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;
 import java.util.ArrayList;

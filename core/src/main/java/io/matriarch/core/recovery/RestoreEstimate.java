@@ -1,10 +1,9 @@
 package io.matriarch.core.recovery;
 
-
+import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.job.JobResult;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,14 +1,13 @@
 package io.matriarch.core.recovery;
 
-
 import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.backup.SystemArchive;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

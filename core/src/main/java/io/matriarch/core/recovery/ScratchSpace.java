@@ -1,9 +1,8 @@
 package io.matriarch.core.recovery;
 
-
-import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.disk.DiskLimits;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.disk.DiskLimits;
+import io.matriarch.protocol.report.ResourceHeadroom;
 import java.util.Optional;
 
 /** The disk space that a restored copy needs beside a server in use. */

@@ -1,15 +1,14 @@
 package io.matriarch.core.recovery;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.JournalEvents.ClockCorrected;
 import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
-import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.TaskEvents.SystemRestored;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,8 @@
 package io.matriarch.core.recovery;
 
-
+import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.SystemArchive;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

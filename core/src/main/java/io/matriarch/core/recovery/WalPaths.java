@@ -1,6 +1,5 @@
 package io.matriarch.core.recovery;
 
-
 import io.matriarch.protocol.id.Timeline;
 import java.util.Map;
 import java.util.TreeMap;

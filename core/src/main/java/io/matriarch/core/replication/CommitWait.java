@@ -1,18 +1,17 @@
 package io.matriarch.core.replication;
 
-
 import io.matriarch.core.decision.Admission;
+import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Progress;
-import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.failover.FailoverDecision;
 import io.matriarch.core.observation.Observations;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.OperationId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +44,8 @@ public record CommitWait(DecisionContext context, Leadership leader) implements 
 
     /** Until a standby has caught up once, the agent's heartbeat writes wait for none, and so do not show that commits do. */
     public static boolean awaitsFirstStandby(Observations observations, Leadership leader) {
-        return observations.standbysOf(leader.epoch())
+        return observations
+                .standbysOf(leader.epoch())
                 .filter(stored -> stored.record().former().contains(StandbySet.NONE))
                 .isPresent();
     }

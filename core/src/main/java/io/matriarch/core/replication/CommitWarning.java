@@ -1,20 +1,19 @@
 package io.matriarch.core.replication;
 
-
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
-import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.util.List;
 import java.util.Optional;
@@ -114,8 +113,6 @@ public final class CommitWarning {
 
     /** Why commits would wait during the operation that those events start. */
     public static Optional<String> ofEvents(ClusterState before, List<ClusterEvent> events) {
-        return events.stream()
-                .flatMap(event -> of(before, event).stream())
-                .findFirst();
+        return events.stream().flatMap(event -> of(before, event).stream()).findFirst();
     }
 }

@@ -1,14 +1,13 @@
 package io.matriarch.core.replication;
 
-
 import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerStopped;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerUnverified;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.ConsumerFinding;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,8 @@ public final class ConsumerProgress {
     }
 
     /** Only those of the recorded timeline, because the state keeps no others. */
-    private static Stream<ConsumerFinding> reported(ClusterState state, Observations observations, Condition.Code code) {
+    private static Stream<ConsumerFinding> reported(
+            ClusterState state, Observations observations, Condition.Code code) {
         return state.leader().stream()
                 .flatMap(leader -> observations.node(leader.instance()).currentReport().stream()
                         .flatMap(report -> ConsumerFinding.in(Condition.in(report), code).stream())

@@ -1,10 +1,9 @@
 package io.matriarch.core.replication;
 
-
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.text.Amounts;
 
 /** What the plan of an operation says about a cluster's durability mode. */
 public final class DurabilityMessages {

@@ -1,25 +1,24 @@
 package io.matriarch.core.replication;
 
-import io.matriarch.core.observation.HostAge;
-import io.matriarch.core.observation.StandbyCondition;
-
-import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.observation.Contact;
+import io.matriarch.core.observation.HostAge;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.StandbyCondition;
+import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.wal.Rebuild;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.wal.QuarantinedWal;
+import io.matriarch.protocol.wal.Rebuild;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,8 @@ public final class MembershipProgress {
 
     private MembershipProgress() {}
 
-    public static List<ClusterEvent> events(ClusterState state, Observations observations, Timings timings, Instant now) {
+    public static List<ClusterEvent> events(
+            ClusterState state, Observations observations, Timings timings, Instant now) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (!state.isLedBy(instance.id()) && instance.task().isEmpty()) {
@@ -94,7 +94,8 @@ public final class MembershipProgress {
             ClusterState state, Observations observations, NodeView node, Timings timings, Instant now) {
         var leader = state.leader();
         if (leader.isEmpty()
-                || !(observations.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
+                || !(observations.node(leader.get().instance()).contact()
+                        instanceof Contact.Attached(var confirming))) {
             return false;
         }
         // A primary whose agent is late confirms nothing, and may itself be the one that has failed.

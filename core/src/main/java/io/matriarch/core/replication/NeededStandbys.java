@@ -1,17 +1,16 @@
 package io.matriarch.core.replication;
 
-import io.matriarch.core.decision.LostHosts;
-
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.observation.StoredStandbys;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.state.Zones;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.leadership.SyncPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

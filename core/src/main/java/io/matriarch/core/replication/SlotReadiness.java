@@ -1,13 +1,12 @@
 package io.matriarch.core.replication;
 
-
 import io.matriarch.core.observation.Observations;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;
 
 /** A planned switchover loses no replication slot of a user. */
@@ -16,7 +15,8 @@ public final class SlotReadiness {
     private SlotReadiness() {}
 
     /** Empty also for an instance that is no candidate for other reasons; one that restarts to load a slot still is. */
-    public static Optional<Refusal> objection(ClusterState state, Observations observations, InstanceId leader, InstanceId candidate) {
+    public static Optional<Refusal> objection(
+            ClusterState state, Observations observations, InstanceId leader, InstanceId candidate) {
         var eligible = observations.node(candidate).isAttached()
                 && state.instance(candidate)
                         .filter(instance -> instance.membership() == Membership.JOINED
@@ -34,6 +34,10 @@ public final class SlotReadiness {
     }
 
     private static SlotReport slots(Observations observations, InstanceId instance) {
-        return observations.node(instance).postgres().map(PostgresReport::userSlots).orElse(SlotReport.NONE);
+        return observations
+                .node(instance)
+                .postgres()
+                .map(PostgresReport::userSlots)
+                .orElse(SlotReport.NONE);
     }
 }

@@ -1,24 +1,23 @@
 package io.matriarch.core.replication;
 
-import io.matriarch.core.observation.Streaming;
-
 import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.observation.CascadingReplication;
 import io.matriarch.core.observation.Contact;
 import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.host.HostWork;
-import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.Zones;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -33,7 +32,8 @@ public final class SyncStandbyChoice {
 
     private SyncStandbyChoice() {}
 
-    public static Optional<StandbySetChosen> event(ClusterState state, Observations observations, Timings timings, Instant now) {
+    public static Optional<StandbySetChosen> event(
+            ClusterState state, Observations observations, Timings timings, Instant now) {
         if (!state.isQuorum()) {
             return Optional.empty();
         }
@@ -69,14 +69,16 @@ public final class SyncStandbyChoice {
      * A decider may start from a state that lacks the last choice. Its empty set would let the primary go on alone
      * without a decision, so it takes over the set that etcd has before the primary's first report.
      */
-    public static Optional<ClusterEvent> fromEtcd(ClusterState state, Leadership leader, Observations observations, Instant now) {
+    public static Optional<ClusterEvent> fromEtcd(
+            ClusterState state, Leadership leader, Observations observations, Instant now) {
         if (!state.standbys().isEmpty()
                 || !state.isQuorum()
                 || observations.node(leader.instance()).report().isPresent()
                 || SyncPolicy.of(state.settings()).strict()) {
             return Optional.empty();
         }
-        return observations.standbysOf(leader.epoch())
+        return observations
+                .standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
                 .filter(set -> !set.isEmpty() && state.instances().keySet().containsAll(set.standbys()))
                 .map(set -> new StandbySetChosen(leader.epoch(), set, "etcd records this set", now));
@@ -97,11 +99,13 @@ public final class SyncStandbyChoice {
                         .isPresent();
     }
 
-    private static SortedSet<InstanceId> there(ClusterState state, Observations observations, Timings timings, Instant now) {
+    private static SortedSet<InstanceId> there(
+            ClusterState state, Observations observations, Timings timings, Instant now) {
         var there = new TreeSet<InstanceId>();
         for (var instance : state.instances().values()) {
             var id = instance.id();
-            var streamed = state.standbys().standbys().contains(id) && !isAbsent(state, instance, observations, timings, now);
+            var streamed =
+                    state.standbys().standbys().contains(id) && !isAbsent(state, instance, observations, timings, now);
             if ((streamed || Streaming.isConfirmed(state, observations, id))
                     && !state.isLedBy(id)
                     && mayAcknowledge(state, instance)
@@ -117,7 +121,8 @@ public final class SyncStandbyChoice {
 
     private static boolean lags(ClusterState state, Observations observations, InstanceId standby) {
         return !SyncPolicy.of(state.settings()).strict()
-                && observations.node(state.leader().orElseThrow().instance())
+                && observations
+                        .node(state.leader().orElseThrow().instance())
                         .report()
                         .filter(report -> report.showsLagOf(standby))
                         .isPresent();
@@ -134,7 +139,8 @@ public final class SyncStandbyChoice {
      * Until a promotable standby streams, it is better to have commits acknowledged by one that is never promoted than
      * to let them wait.
      */
-    private static boolean doesCandidateStream(ClusterState state, Observations observations, SortedSet<InstanceId> there) {
+    private static boolean doesCandidateStream(
+            ClusterState state, Observations observations, SortedSet<InstanceId> there) {
         return there.stream()
                 .filter(id -> HostEligibility.of(state, id).asSynchronous().mayBePromoted())
                 .anyMatch(id -> Streaming.isConfirmed(state, observations, id));
@@ -150,7 +156,8 @@ public final class SyncStandbyChoice {
             ClusterState state, InstanceState instance, Observations observations, Timings timings, Instant now) {
         return instance.task().filter(task -> task.kind().removes()).isPresent()
                 || isLostPredecessor(state, instance, observations)
-                || MembershipProgress.hasStoppedStreaming(state, observations, observations.node(instance.id()), timings, now);
+                || MembershipProgress.hasStoppedStreaming(
+                        state, observations, observations.node(instance.id()), timings, now);
     }
 
     /** With two instances a new primary begins by waiting for the old one, whose loss the failover has established already. */

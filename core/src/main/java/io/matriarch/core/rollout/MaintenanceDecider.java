@@ -1,17 +1,16 @@
 package io.matriarch.core.rollout;
 
-
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Versions;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.InstanceEvents.InstanceReloadOrdered;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,8 +27,7 @@ public final class MaintenanceDecider {
             return new Decision.Refused(refusal.get());
         }
         return switch (what) {
-            case Maintenance.Switchover(var _, var to) ->
-                decider.decide(context, new ClusterCommand.Switchover(to));
+            case Maintenance.Switchover(var _, var to) -> decider.decide(context, new ClusterCommand.Switchover(to));
             case Maintenance.Restart restart -> restart(context, decider, restart);
             case Maintenance.RollingRestart(var scope) -> RestartPlanner.start(context, decider, scope);
             case Maintenance.Reload(var instance) ->

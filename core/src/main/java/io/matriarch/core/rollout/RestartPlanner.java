@@ -1,29 +1,28 @@
 package io.matriarch.core.rollout;
 
-import io.matriarch.core.replication.CommitWarning;
-
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.decision.CommandDecider;
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.StandbyCondition;
 import io.matriarch.core.observation.Versions;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.Membership;
+import io.matriarch.core.replication.CommitWarning;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.rollout.RestartPlan;
 import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +63,8 @@ public final class RestartPlanner {
         }
         var operation = context.ids().next();
         return new Decision.Accepted(
-                Optional.of(operation), List.of(new RolloutStarted(operation, List.of(), Optional.of(plan), context.now())));
+                Optional.of(operation),
+                List.of(new RolloutStarted(operation, List.of(), Optional.of(plan), context.now())));
     }
 
     public static Decision abort(ClusterState state, Instant now) {
@@ -96,7 +96,8 @@ public final class RestartPlanner {
             return Optional.of("the primary %s is unhealthy".formatted(id));
         }
         if (!state.isLedBy(id)
-                && !(instance.membership() == Membership.JOINED && StandbyCondition.isAsDeclared(state, observations, instance))) {
+                && !(instance.membership() == Membership.JOINED
+                        && StandbyCondition.isAsDeclared(state, observations, instance))) {
             return Optional.of("%s is not streaming".formatted(id));
         }
         return parameters(id)
@@ -163,7 +164,8 @@ public final class RestartPlanner {
 
     private Optional<String> whyInPlace() {
         var candidates = standbys()
-                .filter(standby -> new HostEligibility(state, standby).asSynchronous().mayBePromoted())
+                .filter(standby ->
+                        new HostEligibility(state, standby).asSynchronous().mayBePromoted())
                 .map(InstanceState::id)
                 .toList();
         if (candidates.isEmpty()) {

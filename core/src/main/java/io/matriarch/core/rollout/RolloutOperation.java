@@ -1,6 +1,5 @@
 package io.matriarch.core.rollout;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
@@ -8,10 +7,10 @@ import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Progress;
 import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.access.ApiRole;
-import io.matriarch.protocol.state.Rollout;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.rollout.RestartScope;
+import io.matriarch.protocol.state.Rollout;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,31 +1,30 @@
 package io.matriarch.core.rollout;
 
-
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.replication.NeededStandbys;
-import io.matriarch.core.observation.StandbyCondition;
-import io.matriarch.core.observation.Versions;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.state.Rollout;
+import io.matriarch.core.observation.StandbyCondition;
+import io.matriarch.core.observation.Streaming;
+import io.matriarch.core.observation.Versions;
+import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.rollout.RestartPlan;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.Rollout;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -73,7 +72,8 @@ public final class RolloutProgress {
     }
 
     public static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
-        return context.state().rollout()
+        return context.state()
+                .rollout()
                 .map(rollout -> new RolloutProgress(context, decider, leader, rollout).next())
                 .orElse(List.of());
     }
@@ -203,8 +203,9 @@ public final class RolloutProgress {
         return instances()
                 .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
                 .filter(instance -> parameters(instance.id())
-                        .filter(mine ->
-                                isOwedARestart(instance.id()) || mine.awaitsRestart() || (primaryHasApplied && !isApplied(mine)))
+                        .filter(mine -> isOwedARestart(instance.id())
+                                || mine.awaitsRestart()
+                                || (primaryHasApplied && !isApplied(mine)))
                         .isPresent())
                 .findFirst()
                 .map(instance -> restartStandby(instance.id()));
@@ -257,8 +258,8 @@ public final class RolloutProgress {
                 .map(InstanceState::id)
                 .filter(id -> Streaming.isConfirmed(state, observations, id))
                 .filter(this::isDone)
-                .sorted(Comparator.comparing(
-                                (InstanceId id) -> observations.node(id).position().orElse(Lsn.ZERO))
+                .sorted(Comparator.comparing((InstanceId id) ->
+                                observations.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
         if (successors.isEmpty()
@@ -298,7 +299,8 @@ public final class RolloutProgress {
                     .formatted(id, isOwedARestart(id) ? "runs its old version" : "has a pending restart"));
         }
         var names = parameters(id)
-                .map(mine -> String.join(", ", mine.awaitsRestart() ? mine.pending().keySet() : mine.held()))
+                .map(mine ->
+                        String.join(", ", mine.awaitsRestart() ? mine.pending().keySet() : mine.held()))
                 .orElse("");
         return run(
                 new ClusterCommand.Restart(id),

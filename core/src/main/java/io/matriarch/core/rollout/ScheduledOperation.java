@@ -1,6 +1,5 @@
 package io.matriarch.core.rollout;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;

@@ -1,14 +1,10 @@
 package io.matriarch.core.rollout;
 
-import io.matriarch.core.decision.Decision;
-
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Requested;
 import io.matriarch.core.observation.StandbyCondition;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -17,8 +13,11 @@ import io.matriarch.protocol.event.RolloutEvents.ScheduleCreated;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleSkipped;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleTriggered;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -48,7 +47,8 @@ public record Scheduling(DecisionContext context, CommandDecider decider) {
                 .or(() -> paused(state))
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> new Decision.Accepted(
-                        Optional.empty(), List.of(new ScheduleCreated(context.ids().next(), what, due, now))));
+                        Optional.empty(),
+                        List.of(new ScheduleCreated(context.ids().next(), what, due, now))));
     }
 
     /** A switchover without a candidate is meant to relieve today's primary; after a failover it could make that one primary again. */
@@ -66,7 +66,8 @@ public record Scheduling(DecisionContext context, CommandDecider decider) {
             return Optional.of("%s is more than %d days ahead".formatted(due, HORIZON.toDays()));
         }
         if (state.scheduled().size() >= MOST_SCHEDULES) {
-            return Optional.of("%s already has %d scheduled operations; cancel one".formatted(state.name(), MOST_SCHEDULES));
+            return Optional.of(
+                    "%s already has %d scheduled operations; cancel one".formatted(state.name(), MOST_SCHEDULES));
         }
         if (state.scheduled().stream()
                 .anyMatch(other -> other.what().equals(what) && other.due().equals(due))) {
@@ -112,11 +113,11 @@ public record Scheduling(DecisionContext context, CommandDecider decider) {
 
     private List<ClusterEvent> whenDue(Schedule schedule) {
         var now = context.now();
-        var decision = paused(context.state()).or(this::unsettled)
+        var decision = paused(context.state())
+                .or(this::unsettled)
                 .<Decision>map(Decision.Refused::new)
-                .orElseGet(() -> decider.decideAutomatic(context,
-                        new ClusterCommand.Maintain(schedule.what()),
-                        "scheduled for " + schedule.due()));
+                .orElseGet(() -> decider.decideAutomatic(
+                        context, new ClusterCommand.Maintain(schedule.what()), "scheduled for " + schedule.due()));
         if (now.isAfter(deadline(schedule))) {
             var why = decision instanceof Decision.Refused(var refusal)
                     ? refusal.sentence()

@@ -1,15 +1,14 @@
 package io.matriarch.core.rotation;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Progress;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.state.PasswordRotation;
 import io.matriarch.protocol.event.RotationEvents.PasswordRotationAbandoned;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.state.PasswordRotation;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;

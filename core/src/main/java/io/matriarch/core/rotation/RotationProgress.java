@@ -1,18 +1,9 @@
 package io.matriarch.core.rotation;
 
-
+import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.state.PasswordRotation;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.RotationEvents.PasswordRotationAbandoned;
@@ -22,7 +13,15 @@ import io.matriarch.protocol.event.RotationEvents.PasswordsDistributed;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.PasswordRotation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,8 +50,8 @@ public final class RotationProgress {
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
-        var roles = new ArrayList<>(
-                List.of(new RoleName("postgres"), state.settings().databaseSettings().replicationRole()));
+        var roles = new ArrayList<>(List.of(
+                new RoleName("postgres"), state.settings().databaseSettings().replicationRole()));
         var monitor = MetricsSpec.ROLE.name();
         var kept = whyMonitorIsKept(state);
         if (state.settings().sidecars().metrics().isPresent() && kept.isEmpty()) {

@@ -1,14 +1,13 @@
 package io.matriarch.core.service;
 
-
 import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
-import io.matriarch.protocol.postgres.TuningSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -247,6 +246,9 @@ public final class PoolLimits {
         var declared = settings.parameters().getOrDefault("max_connections", "");
         return declared.matches("[1-9]\\d{0,5}")
                 ? Integer.parseInt(declared)
-                : settings.databaseSettings().tuning().map(TuningSpec::maxConnections).orElse(100);
+                : settings.databaseSettings()
+                        .tuning()
+                        .map(TuningSpec::maxConnections)
+                        .orElse(100);
     }
 }

@@ -1,10 +1,9 @@
 package io.matriarch.core.service;
 
-
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.sidecar.ServiceSpec;
 import io.matriarch.core.service.ServiceMembers.Participant;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.sidecar.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,6 +1,5 @@
 package io.matriarch.core.service;
 
-
 import io.burt.jmespath.Expression;
 import io.burt.jmespath.JmesPathException;
 import io.burt.jmespath.jcf.JcfRuntime;

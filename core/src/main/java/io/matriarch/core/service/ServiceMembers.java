@@ -1,11 +1,10 @@
 package io.matriarch.core.service;
 
-
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.sidecar.ServiceSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.sidecar.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,9 @@
 package io.matriarch.core.service;
 
-
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.ServiceSpec;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

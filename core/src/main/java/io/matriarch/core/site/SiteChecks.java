@@ -1,18 +1,17 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.replication.DurabilityMessages;
+import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.host.Software;
-import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.SitePair;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

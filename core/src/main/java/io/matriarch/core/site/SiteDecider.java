@@ -1,18 +1,17 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch;
 import io.matriarch.protocol.site.SiteSwitch.Phase;
 import io.matriarch.protocol.site.SiteToken;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,11 +1,10 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.wal.Destruction;
 import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,8 +1,7 @@
 package io.matriarch.core.site;
 
-
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.PeerServer;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch;

@@ -1,15 +1,14 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteSwitch;
 import io.matriarch.protocol.site.SiteSwitch.Phase;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,11 +44,11 @@ public final class SiteMessages {
         var steps = new SiteSteps(view);
         var next = switch (answer) {
             case CommandAnswer.Accepted _ ->
-                context.state().siteSwitchIn(Phase.WITHDRAWING)
+                context.state()
+                        .siteSwitchIn(Phase.WITHDRAWING)
                         .map(running -> steps.resume(running, view.peer() + " has refused the token"));
             case CommandAnswer.Refused(var refusal) ->
-                context.state().siteSwitchIn(Phase.DEMOTED)
-                        .map(running -> steps.withdraw(running, refusal.sentence()));
+                context.state().siteSwitchIn(Phase.DEMOTED).map(running -> steps.withdraw(running, refusal.sentence()));
         };
         return next.stream().toList();
     }

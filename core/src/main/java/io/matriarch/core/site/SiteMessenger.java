@@ -1,14 +1,13 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.state.SitePair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
@@ -111,8 +110,8 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
         var standby = "; this site stays the standby of " + peer;
         return switch (running.phase()) {
             case CHECKPOINT, STOPPING ->
-                Optional.of(
-                        Ending.atOnce("no commit" + steps.sideEffects(running), steps.cancelled(running, Ending.BY_OPERATOR)));
+                Optional.of(Ending.atOnce(
+                        "no commit" + steps.sideEffects(running), steps.cancelled(running, Ending.BY_OPERATOR)));
             case REJOINING ->
                 Optional.of(Ending.atOnce(
                         "nothing" + standby + ", and its members go on connecting",
@@ -183,7 +182,8 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
         var since = context.state()
                 .leader()
                 .filter(_ -> running.phase() == SiteSwitch.Phase.STOPPING)
-                .map(leader -> context.observations().node(leader.instance()).contact().since())
+                .map(leader ->
+                        context.observations().node(leader.instance()).contact().since())
                 .filter(running.since()::isBefore)
                 .orElse(running.since());
         return context.deadline(since, limit(running, context));

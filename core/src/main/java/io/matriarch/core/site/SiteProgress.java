@@ -1,28 +1,27 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.leadership.PrimaryLease;
 import io.matriarch.core.drain.Drain;
+import io.matriarch.core.leadership.PrimaryLease;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchEnded;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch;
 import io.matriarch.protocol.site.SiteSwitch.Phase;
 import io.matriarch.protocol.site.SiteToken;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.SitePair;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -288,7 +287,8 @@ public final class SiteProgress {
                 || state.suspicion().isEmpty()
                 || running.epoch().isBefore(state.leader().orElseThrow().epoch())
                 || observations.key() instanceof LeaderKey.Unknown
-                || observations.key()
+                || observations
+                        .key()
                         .standbys()
                         .filter(stored ->
                                 running.epoch().isBefore(stored.record().epoch()))

@@ -1,13 +1,12 @@
 package io.matriarch.core.site;
 
-
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.site.PeerServer;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteReport;

@@ -1,13 +1,7 @@
 package io.matriarch.core.site;
 
-
 import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.failover.FailoverDecision;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
@@ -18,11 +12,16 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch;
 import io.matriarch.protocol.site.SiteSwitch.Phase;
 import io.matriarch.protocol.site.SiteToken;
+import io.matriarch.protocol.state.Zones;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -111,7 +110,9 @@ record SiteSteps(SiteView view) {
     List<ClusterEvent> refuse(SiteToken token, String why) {
         return Stream.concat(
                         Stream.of(role(token.refusal(), "it refuses the token of generation " + token.generation())),
-                        view.state().siteSwitchIn(Phase.CATCHING_UP)
+                        view
+                                .state()
+                                .siteSwitchIn(Phase.CATCHING_UP)
                                 .filter(running -> running.token().orElseThrow().generation() <= token.generation())
                                 .map(running -> aborted(running, why))
                                 .stream())

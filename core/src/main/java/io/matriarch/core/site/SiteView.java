@@ -1,29 +1,28 @@
 package io.matriarch.core.site;
 
-
-import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.failover.LeaderCondition;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
+import io.matriarch.core.observation.Streaming;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.PeerServer;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteToken;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.SitePair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -216,8 +215,9 @@ record SiteView(DecisionContext context) {
 
     Stream<InstanceId> promotable() {
         return state().instances().values().stream()
-                .filter(member -> new HostEligibility(state(), member).asCandidate().mayBePromoted()
-                        && member.task().isEmpty())
+                .filter(member ->
+                        new HostEligibility(state(), member).asCandidate().mayBePromoted()
+                                && member.task().isEmpty())
                 .map(InstanceState::id)
                 .filter(id -> report(id).filter(SiteView::couldLead).isPresent()
                         && context.observations().node(id).isRunningStandby());
@@ -225,7 +225,8 @@ record SiteView(DecisionContext context) {
 
     /** The age of the last replayed commit says nothing here: it grows on every member once the other site has stopped writing. */
     private static boolean couldLead(AgentReport report) {
-        return !report.cannotBePromoted() || report.ailment().equals(Optional.of(AgentReport.HealthCondition.FAR_BEHIND));
+        return !report.cannotBePromoted()
+                || report.ailment().equals(Optional.of(AgentReport.HealthCondition.FAR_BEHIND));
     }
 
     /** The leader, unless a former one has come back on a later timeline or with more WAL. */

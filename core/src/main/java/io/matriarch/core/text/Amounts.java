@@ -1,6 +1,5 @@
 package io.matriarch.core.text;
 
-
 import io.matriarch.protocol.evidence.PossibleLoss;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.core.text;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.util.Collection;
 import java.util.stream.Collectors;

@@ -1,6 +1,5 @@
 package io.matriarch.core.text;
 
-
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.core.time;
 
-
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;

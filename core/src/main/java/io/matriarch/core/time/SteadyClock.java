@@ -1,6 +1,5 @@
 package io.matriarch.core.time;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

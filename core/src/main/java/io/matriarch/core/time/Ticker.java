@@ -1,6 +1,5 @@
 package io.matriarch.core.time;
 
-
 import java.lang.management.ManagementFactory;
 
 /** Monotonic time, for deadlines. It is never set back. */

@@ -1,15 +1,14 @@
 package io.matriarch.core.upgrade;
 
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.util.List;

@@ -1,27 +1,26 @@
 package io.matriarch.core.upgrade;
 
-
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.decision.CommandDecider;
-import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.Requested;
 import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.core.decision.OperationEndings;
+import io.matriarch.core.decision.CommandDecider;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.decision.OperationEndings;
+import io.matriarch.core.decision.Requested;
 import io.matriarch.core.observation.CascadingReplication;
-import io.matriarch.core.observation.StandbyCondition;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.StandbyCondition;
+import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -70,9 +69,7 @@ public final class MajorUpgradeDecider {
         var state = context.state();
         var observations = context.observations();
         var reasons = new ArrayList<String>();
-        decider.refusal(context.asPreview(),
-                        Requested.UPGRADE,
-                        other -> !(other instanceof UpgradeOperation))
+        decider.refusal(context.asPreview(), Requested.UPGRADE, other -> !(other instanceof UpgradeOperation))
                 .map(refusal -> refusal instanceof Refusal.NotReady(var _, var why, var _) ? why : refusal.sentence())
                 .ifPresent(reasons::add);
         if (observations.key() instanceof LeaderKey.Unknown) {
@@ -101,8 +98,11 @@ public final class MajorUpgradeDecider {
             return notReady(String.join("; ", obstacles));
         }
         var primary = state.leader().orElseThrow().instance();
-        var from =
-                observations.node(primary).postgres().flatMap(PostgresReport::version).map(MajorUpgradeDecider::major);
+        var from = observations
+                .node(primary)
+                .postgres()
+                .flatMap(PostgresReport::version)
+                .map(MajorUpgradeDecider::major);
         if (from.isEmpty()) {
             return notReady(primary + " has not reported its version yet");
         }
@@ -209,7 +209,8 @@ public final class MajorUpgradeDecider {
         var isEarly = upgrade.phase() != UpgradePhase.UNCONFIRMED;
         if (isEarly
                 && (fallback.isEmpty()
-                        || context.members(id -> !observations.node(id).isAttached()).isEmpty())) {
+                        || context.members(id -> !observations.node(id).isAttached())
+                                .isEmpty())) {
             return new Decision.Refused(busy(upgrade));
         }
         if (!fallback.isEmpty() && !context.primaryServes()) {

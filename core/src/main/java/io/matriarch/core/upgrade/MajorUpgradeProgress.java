@@ -1,26 +1,25 @@
 package io.matriarch.core.upgrade;
 
-
-import io.matriarch.core.decision.Reaction;
+import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.CommandDecider;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.text.MemberNames;
+import io.matriarch.core.decision.OperationEndings;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.drain.Drain;
 import io.matriarch.core.drain.StandbyReaders;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.member.Membership;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -88,8 +87,8 @@ public final class MajorUpgradeProgress {
         }
         if (phase == UpgradePhase.STOPPING) {
             var primary = state.majorUpgrade().orElseThrow().plan().primary();
-            return Optional.of(
-                    new OfflineUpgrade(context).abortBeforeUpgrade(why + "; " + OperationEndings.afterShutdown(primary)));
+            return Optional.of(new OfflineUpgrade(context)
+                    .abortBeforeUpgrade(why + "; " + OperationEndings.afterShutdown(primary)));
         }
         return phase == UpgradePhase.UPGRADING || phase == UpgradePhase.LINKING
                 ? Optional.of(new OfflineUpgrade(context).abort(why))
@@ -199,8 +198,7 @@ public final class MajorUpgradeProgress {
                 .filter(upgrade -> upgrade.phase() == UpgradePhase.REHEARSING
                         && !upgrade.plan().dryRun()
                         && upgrade.result(id, UpgradeStep.REHEARSE).isPresent()
-                        && MajorUpgradeDecider.obstacles(context, decider)
-                                .isEmpty())
+                        && MajorUpgradeDecider.obstacles(context, decider).isEmpty())
                 .map(upgrade -> new StandbyReaders(new Drain(context, upgrade.operation(), id), upgrade.since()))
                 .filter(readers -> !readers.areAwaited())
                 .map(StandbyReaders::ofPrimary);

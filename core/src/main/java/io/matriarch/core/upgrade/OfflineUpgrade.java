@@ -1,29 +1,28 @@
 package io.matriarch.core.upgrade;
 
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.text.MemberNames;
-import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.decision.Operation.Ending;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.upgrade.LegacyEventTexts;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.upgrade.LegacyEventTexts;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -123,7 +122,8 @@ final class OfflineUpgrade {
         return isGone(id)
                 || state.instance(id).orElseThrow().spec().delay().isPresent()
                 || state.instance(id).orElseThrow().spec().patroni().nostream()
-                || observations.node(id)
+                || observations
+                        .node(id)
                         .currentReport()
                         .flatMap(report -> report.postgres().replayed())
                         .filter(this::isAtEnd)
@@ -174,8 +174,8 @@ final class OfflineUpgrade {
 
     private boolean hasMatchingCandidate() {
         return standbys().stream()
-                .anyMatch(id ->
-                        matches(id) && HostEligibility.of(state, id).asCandidate().mayBePromoted());
+                .anyMatch(id -> matches(id)
+                        && HostEligibility.of(state, id).asCandidate().mayBePromoted());
     }
 
     /** Whether a standby's data differ from the primary's, and no other standby shows which copy is wrong. */
@@ -281,13 +281,14 @@ final class OfflineUpgrade {
             return Optional.empty();
         }
         var move = move(next).release(upgrade.held().stream().filter(ready).toList());
-        return Optional.of(timeline.map(
-                        own -> move.withPrimary(leader().instance(), state.system().orElseThrow(), version, own))
+        return Optional.of(timeline.map(own ->
+                        move.withPrimary(leader().instance(), state.system().orElseThrow(), version, own))
                 .orElseGet(() -> move.failing(outcomeOfStart(version))));
     }
 
     Optional<Timeline> startedOn() {
-        return observations.node(leader().instance())
+        return observations
+                .node(leader().instance())
                 .currentReport()
                 .filter(report -> report.servesWrites() && report.heldEpoch().equals(Optional.of(state.epoch())))
                 .flatMap(report -> report.postgres().timeline());
@@ -298,7 +299,10 @@ final class OfflineUpgrade {
         if (startedOn().isPresent()) {
             return "%s is primary on PostgreSQL %s".formatted(leader, version);
         }
-        var why = observations.node(leader).currentReport().map(report -> report.obstacle().orElse("its agent reports no error"));
+        var why = observations
+                .node(leader)
+                .currentReport()
+                .map(report -> report.obstacle().orElse("its agent reports no error"));
         return "%s did not start on PostgreSQL %s: %s"
                 .formatted(leader, version, why.orElse("its agent is unreachable"));
     }
@@ -356,7 +360,8 @@ final class OfflineUpgrade {
             return List.of();
         }
         return standbys().stream()
-                .filter(id -> HostEligibility.of(state, id).asCandidate().mayBePromoted() && upgrade.hasDone(id, UpgradeStep.UNDO))
+                .filter(id -> HostEligibility.of(state, id).asCandidate().mayBePromoted()
+                        && upgrade.hasDone(id, UpgradeStep.UNDO))
                 .filter(id -> stopped(id)
                         .flatMap(PostgresReport::position)
                         .filter(this::isAtEnd)
@@ -408,7 +413,8 @@ final class OfflineUpgrade {
                     var start = move(UpgradePhase.STARTING)
                             .inNextEpoch(observations)
                             .order(standbys(), UpgradeStep.LINK)
-                            .withPrimary(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
+                            .withPrimary(
+                                    primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                             .at(
                                     now,
                                     "starting %s on PostgreSQL %s: %s"
@@ -480,8 +486,8 @@ final class OfflineUpgrade {
     private UpgradeTransition restartOn(InstanceId id, Timeline timeline) {
         // A member that still has a mismatch as its result afterwards is cloned.
         var keeping = upgrade.clonesDiffering()
-                        .orElseGet(() ->
-                                LegacyEventTexts.clonesDiffering(upgrade.failure().orElse("")))
+                        .orElseGet(() -> LegacyEventTexts.clonesDiffering(
+                                upgrade.failure().orElse("")))
                 ? List.<InstanceId>of()
                 : differing();
         return move(UpgradePhase.RESTARTING)
@@ -547,7 +553,8 @@ final class OfflineUpgrade {
 
     /** Its server, if its agent has stored the current epoch and says that it is stopped. */
     Optional<PostgresReport> stopped(InstanceId id) {
-        return observations.node(id)
+        return observations
+                .node(id)
                 .currentReport()
                 .filter(report -> report.accepted().equals(state.epoch()))
                 .map(AgentReport::postgres)

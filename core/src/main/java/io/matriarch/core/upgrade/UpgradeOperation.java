@@ -1,28 +1,27 @@
 package io.matriarch.core.upgrade;
 
-
 import io.matriarch.core.decision.Admission;
+import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.Operation.Exit;
 import io.matriarch.core.decision.Operation.Progress;
 import io.matriarch.core.decision.Requested;
-import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.text.MemberNames;
 import io.matriarch.core.drain.Drain;
 import io.matriarch.core.drain.StandbyReaders;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Duration;
@@ -188,8 +187,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
         var loses = upgrade.phase().isOffline()
                 ? "no commit; the primary was told to shut down, and writes wait until the old version runs again"
                 : Ending.NOTHING;
-        return MajorUpgradeProgress.cancel(context)
-                .map(events -> Ending.through(id(), events, loses));
+        return MajorUpgradeProgress.cancel(context).map(events -> Ending.through(id(), events, loses));
     }
 
     /** The side effects of an abort after the new version has started, to be appended to a reason. */

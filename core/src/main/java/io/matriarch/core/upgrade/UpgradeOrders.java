@@ -1,13 +1,12 @@
 package io.matriarch.core.upgrade;
 
-
 import io.matriarch.core.observation.CascadingReplication;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
@@ -50,8 +49,9 @@ public final class UpgradeOrders {
                     Optional.of(leader.timeline()).filter(timeline -> timeline.value() > 2)));
         }
         // A standby goes on receiving WAL as it did, until it is held too.
-        var upstream =
-                CascadingReplication.upstreamOf(state, id).or(() -> state.instance(leader.instance())).orElseThrow();
+        var upstream = CascadingReplication.upstreamOf(state, id)
+                .or(() -> state.instance(leader.instance()))
+                .orElseThrow();
         var follow = new Assignment.Follow(
                 state.epoch(),
                 leader.instance(),

@@ -1,28 +1,27 @@
 package io.matriarch.core.upgrade;
 
-
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Operation.Ending;
 import io.matriarch.core.decision.OperationEndings;
-import io.matriarch.core.decision.LostHosts;
-import io.matriarch.core.text.MemberNames;
-import io.matriarch.core.journal.JournalGap;
 import io.matriarch.core.failover.FailoverPolicy;
-import io.matriarch.core.observation.Observations;
+import io.matriarch.core.journal.JournalGap;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
@@ -79,7 +78,8 @@ public final class UpgradeRollback {
         if (observations.key() instanceof LeaderKey.Unknown) {
             return Optional.of("etcd is unreachable");
         }
-        var isIntact = observations.node(fallback())
+        var isIntact = observations
+                .node(fallback())
                 .currentReport()
                 .filter(report -> !LostHosts.isUntouched(upgrade, fallback())
                         || report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
@@ -123,7 +123,8 @@ public final class UpgradeRollback {
 
     /** pg_upgrade continues the WAL a few segments after its old end, so the distance is an upper bound. */
     public String loss() {
-        var bytes = observations.node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
+        var bytes = observations
+                .node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
                 .currentReport()
                 .flatMap(report -> report.postgres().position())
                 .flatMap(end -> upgrade.endOfWal().map(end::bytesAheadOf));
@@ -161,7 +162,8 @@ public final class UpgradeRollback {
     private boolean isNotAwaited(InstanceId id) {
         return context.isLost(id)
                 || (context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT)
-                        && observations.node(id)
+                        && observations
+                                .node(id)
                                 .postgres()
                                 .filter(PostgresReport::isWritable)
                                 .isEmpty());
@@ -251,8 +253,8 @@ public final class UpgradeRollback {
 
     /** A failover that the rollback superseded may have promoted a member that is unreachable now. */
     private boolean isLastPrimaryKnown() {
-        return context.members(id ->
-                                !id.equals(fallback()) && observations.node(id).currentReport().isEmpty())
+        return context.members(id -> !id.equals(fallback())
+                                && observations.node(id).currentReport().isEmpty())
                         .isEmpty()
                 || (upgrade.phase() == UpgradePhase.ROLLING_BACK
                         && !(observations.key() instanceof LeaderKey.Unknown)
@@ -287,7 +289,8 @@ public final class UpgradeRollback {
             return Optional.of(List.<ClusterEvent>of())
                     .filter(_ -> !context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT));
         }
-        return observations.standbysOf(observations.recordedEpoch())
+        return observations
+                .standbysOf(observations.recordedEpoch())
                 .filter(stored -> observations.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
                 .flatMap(stored -> withEveryCommit(stored.record()))
                 .map(id -> observations.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
@@ -307,7 +310,8 @@ public final class UpgradeRollback {
         for (var id : record.current().standbys()) {
             offline.stopped(id)
                     .filter(server -> server.timeline().equals(timeline)
-                            && FailoverPolicy.objectionToWal(state, observations, id).isEmpty())
+                            && FailoverPolicy.objectionToWal(state, observations, id)
+                                    .isEmpty())
                     .flatMap(PostgresReport::position)
                     .ifPresent(end -> ends.put(id, end));
         }
@@ -355,7 +359,8 @@ public final class UpgradeRollback {
         return newestUpgraded()
                 .filter(_ -> !isAnyRestoring() || context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT))
                 .filter(_ -> hasFailedToStart()
-                        && (isKeyFree || (observations.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
+                        && (isKeyFree
+                                || (observations.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
                 .map(id -> {
                     var set = LostHosts.synchronousAmong(
                             state,
@@ -377,14 +382,16 @@ public final class UpgradeRollback {
     private Optional<InstanceId> newestUpgraded() {
         var system = upgrade.upgraded().map(UpgradedData::system);
         return context.members(id -> !id.equals(fallback()) && !upgrade.orders().containsKey(id)).stream()
-                .filter(id -> observations.node(id)
+                .filter(id -> observations
+                        .node(id)
                         .currentReport()
                         .flatMap(report -> report.postgres().system())
                         .equals(system))
                 .max(Comparator.comparing(this::timelineOf)
                         .thenComparing(upgrade.pooler()::equals)
                         // A stopped server reports no position, and no role unless it is a standby.
-                        .thenComparing(id -> observations.node(id)
+                        .thenComparing(id -> observations
+                                .node(id)
                                 .postgres()
                                 .flatMap(PostgresReport::role)
                                 .isEmpty())
@@ -392,7 +399,11 @@ public final class UpgradeRollback {
     }
 
     private Timeline timelineOf(InstanceId id) {
-        return observations.node(id).postgres().flatMap(PostgresReport::timeline).orElse(new Timeline(1));
+        return observations
+                .node(id)
+                .postgres()
+                .flatMap(PostgresReport::timeline)
+                .orElse(new Timeline(1));
     }
 
     private UpgradeTransition returnTo(InstanceId id) {

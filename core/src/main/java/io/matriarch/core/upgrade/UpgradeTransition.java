@@ -1,8 +1,6 @@
 package io.matriarch.core.upgrade;
 
-
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -10,6 +8,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Instant;

@@ -1,16 +1,15 @@
 package io.matriarch.core.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.ArchiveReport.Backup;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.backup.BackupSchedule;
 import io.matriarch.protocol.backup.BackupSchedule.Entry;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.S3Spec;
+import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,12 +70,24 @@ class BackupTimesTest {
                 .contains(BackupType.INCR);
         var bucket = new S3Spec("s3", Optional.empty(), "eu", "pgsql", true, "me", 1, Optional.empty(), true);
         assertThat(BackupTimes.due(
-                        BackupSpec.LOCAL.withS3(Optional.of(bucket)), ledSince, ledSince, Optional.of(archive()), soon, LONG_AGO, soon))
+                        BackupSpec.LOCAL.withS3(Optional.of(bucket)),
+                        ledSince,
+                        ledSince,
+                        Optional.of(archive()),
+                        soon,
+                        LONG_AGO,
+                        soon))
                 .isEmpty();
         var gap = new ArchiveReport(
                 archive().backups(), Optional.empty(), Optional.empty(), Optional.of("000000020000000000000009"));
         assertThat(BackupTimes.due(
-                        BackupSpec.LOCAL.withS3(Optional.of(bucket)), ledSince, ledSince, Optional.of(gap), soon, LONG_AGO, soon))
+                        BackupSpec.LOCAL.withS3(Optional.of(bucket)),
+                        ledSince,
+                        ledSince,
+                        Optional.of(gap),
+                        soon,
+                        LONG_AGO,
+                        soon))
                 .as("WAL is missing in it")
                 .contains(BackupType.INCR);
     }

@@ -1,39 +1,38 @@
 package io.matriarch.core.catalog;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.Decision;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
 import io.matriarch.protocol.event.CatalogEvents.CatalogRepaired;
+import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.CatalogFindings;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.catalog.CatalogReport;
-import io.matriarch.protocol.state.CatalogState;
-import io.matriarch.protocol.wal.Destruction;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.postgres.PendingDrop;
-import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.postgres.RoleSpec;
 import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.spec.CatalogFindings;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.state.CatalogState;
+import io.matriarch.protocol.wal.Destruction;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +42,20 @@ import org.junit.jupiter.api.Test;
 /** Which commands permit a change of the catalog, and when that permission ends. */
 class CatalogDecisionsTest {
 
-    private static final ClusterSettings WITH_APP =
-            ClusterSettings.defaults().withRoles(List.of(new RoleSpec(new RoleName("app"), 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())));
+    private static final ClusterSettings WITH_APP = ClusterSettings.defaults()
+            .withRoles(List.of(new RoleSpec(
+                    new RoleName("app"),
+                    1,
+                    true,
+                    false,
+                    false,
+                    false,
+                    true,
+                    false,
+                    false,
+                    -1,
+                    List.of(),
+                    Optional.empty())));
     private static final ClusterSettings WITHOUT_SHOP = WITH_APP.withInterior(new DatabaseSettings(
             List.of(), List.of(PendingDrop.of(PendingDrop.Kind.DATABASE, "shop")), Optional.empty(), Optional.empty()));
     private static final CatalogObject SHOP =
@@ -124,7 +135,10 @@ class CatalogDecisionsTest {
     void aStandbyClusterUsesADropUpWithoutCarryingItOutWhenItIsPromoted() {
         var upstream = new UpstreamSpec(new NodeAddress("10.9.9.9"), 5432);
         var scene = Scene.aStandbyClusterOf(upstream)
-                .commanded(apply(WITHOUT_SHOP.withInterior(WITHOUT_SHOP.databaseSettings().from(upstream)), CLEAN));
+                .commanded(apply(
+                        WITHOUT_SHOP.withInterior(
+                                WITHOUT_SHOP.databaseSettings().from(upstream)),
+                        CLEAN));
         assertThat(open(scene)).isEmpty();
 
         scene.commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
@@ -252,7 +266,8 @@ class CatalogDecisionsTest {
                         new TreeMap<>(),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of()).with(report))));
+                        Optional.of(
+                                new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of()).with(report))));
     }
 
     private static Optional<CatalogOrder> open(Scene scene) {

@@ -1,21 +1,20 @@
 package io.matriarch.core.cluster;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.backup.RestoreProgress;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.core.recovery.TimelineLog;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.event.JournalEvents.ClockCorrected;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.value.RecordedTimes;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.recovery.TimelineLog;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;

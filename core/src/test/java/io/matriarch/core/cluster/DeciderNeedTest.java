@@ -1,15 +1,14 @@
 package io.matriarch.core.cluster;
 
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.HostProbe;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

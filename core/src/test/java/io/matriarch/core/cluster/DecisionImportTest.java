@@ -1,36 +1,35 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Reaction;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.decision.Reaction;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.LoggedDecision;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LogPosition;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.leadership.LogPosition;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,19 +1,18 @@
 package io.matriarch.core.cluster;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PhaseDuration.Phase;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.leadership.Leadership;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,33 +1,32 @@
 package io.matriarch.core.cluster;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aStandbyClusterOf;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.failover.FailoverPolicy;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
 import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.wal.DiscardableWal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

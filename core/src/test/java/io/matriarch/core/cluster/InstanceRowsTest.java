@@ -1,14 +1,13 @@
 package io.matriarch.core.cluster;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.observation.Observations;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.core.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -35,20 +34,23 @@ class InstanceRowsTest {
     private Observations saying(Optional<String> obstacle, List<String> troubles) {
         var last = scene.seen().node(instance(1)).report().orElseThrow();
         var next = new AgentReport(
-                last.sequence() + 1,
-                last.instance(),
-                last.accepted(),
-                last.postgres(),
-                last.heldEpoch(),
-                last.authority(),
-                last.activity(),
-                last.outcomes(),
-                obstacle,
-                last.pledged(),
-                last.ailment(),
-                troubles,
-                last.appeal(),
-                last.archive()).withConditions(Optional.of(troubles.stream().map(text -> Condition.of(Condition.Code.SIDECAR_FAILING, text)).toList()));
+                        last.sequence() + 1,
+                        last.instance(),
+                        last.accepted(),
+                        last.postgres(),
+                        last.heldEpoch(),
+                        last.authority(),
+                        last.activity(),
+                        last.outcomes(),
+                        obstacle,
+                        last.pledged(),
+                        last.ailment(),
+                        troubles,
+                        last.appeal(),
+                        last.archive())
+                .withConditions(Optional.of(troubles.stream()
+                        .map(text -> Condition.of(Condition.Code.SIDECAR_FAILING, text))
+                        .toList()));
         return scene.seen().with(instance(1), node -> node.reported(next, scene.now()));
     }
 }

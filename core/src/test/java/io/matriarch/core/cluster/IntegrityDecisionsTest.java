@@ -1,38 +1,37 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.leadership.DamagedPrimary;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.backup.BackupCalendar;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.job.DrillHistory;
 import io.matriarch.core.job.JobAssignments;
+import io.matriarch.core.leadership.DamagedPrimary;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.backup.BackupOptions;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
+import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.event.JobEvents.PageDamageChanged;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.report.IntegrityReport;
-import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.JobStatus;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.BackupOptions;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +57,8 @@ final class IntegrityDecisionsTest {
     private static Scene withBackups(BackupSpec backups) {
         var scene = Scene.aCluster();
         return scene.happened(new ClusterReconfigured(
-                scene.state().settings().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups))), scene.now()));
+                scene.state().settings().withPeriphery(SidecarSettings.NONE.withBackups(Optional.of(backups))),
+                scene.now()));
     }
 
     @Test
@@ -122,7 +122,10 @@ final class IntegrityDecisionsTest {
                 .primaryAt(1, END)
                 .standbyAt(2, END)
                 .standbyAt(3, END);
-        assertThat(DamagedPrimary.events(context(scene), ClusterDecider.RULES, scene.state().leader().orElseThrow()))
+        assertThat(DamagedPrimary.events(
+                        context(scene),
+                        ClusterDecider.RULES,
+                        scene.state().leader().orElseThrow()))
                 .as("not again at once")
                 .isEmpty();
     }

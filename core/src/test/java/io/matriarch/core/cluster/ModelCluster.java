@@ -1,38 +1,28 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.handover.HandoverProgress;
-import io.matriarch.core.leadership.ModelHost;
-import io.matriarch.core.observation.ReportIntake;
-import io.matriarch.core.upgrade.UpgradeOrders;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.core.handover.HandoverProgress.Next;
-import io.matriarch.core.handover.HandoverProgress.Outcome;
+import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.OperationStatus;
-import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.handover.HandoverProgress;
+import io.matriarch.core.handover.HandoverProgress.Next;
+import io.matriarch.core.handover.HandoverProgress.Outcome;
 import io.matriarch.core.handover.HandoverRecovery;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.Timings;
+import io.matriarch.core.leadership.ModelHost;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.ReportIntake;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Handover;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.handover.HandoverStep;
@@ -40,12 +30,21 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Handover;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -137,7 +136,8 @@ public final class ModelCluster {
     }
 
     public Decision send(ClusterCommand command, CommandRequest.Options options) {
-        var planned = PlannedDecision.of(new DecisionContext(state, seen, now, this::nextId), new CommandRequest(command, options));
+        var planned = PlannedDecision.of(
+                new DecisionContext(state, seen, now, this::nextId), new CommandRequest(command, options));
         assertThat(planned.failure()).as("the plan of %s", command.word()).isEmpty();
         var decision = planned.decision();
         if (decision instanceof Decision.Accepted accepted) {
@@ -352,7 +352,8 @@ public final class ModelCluster {
                 host.outcomes,
                 Optional.empty(),
                 host.pledged,
-                Optional.of(AgentReport.HealthCondition.COMMITS_WAIT).filter(_ -> host.runsAsPrimary() && commitsWait(host)),
+                Optional.of(AgentReport.HealthCondition.COMMITS_WAIT)
+                        .filter(_ -> host.runsAsPrimary() && commitsWait(host)),
                 Handover.keepsHandsOff(state, host.id) ? List.of(AgentReport.HANDS_OFF) : List.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -360,7 +361,8 @@ public final class ModelCluster {
                         .map(address -> new HostProbe(address, HostProbe.Result.NO_ANSWER)),
                 Optional.empty());
         if (Handover.keepsHandsOff(state, host.id)) {
-            report = report.withConditions(Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
+            report = report.withConditions(
+                    Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
         }
         seen = ReportIntake.add(state, seen, host.id, report, now);
     }

@@ -1,30 +1,26 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.failover.Assessment;
 import io.matriarch.core.failover.FailoverPolicy;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
@@ -34,9 +30,12 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -692,7 +691,8 @@ class QuorumFailoverTest {
                         new Epoch(1), StandbySet.of(List.of(instance(2))), "pg-test-3 does not stream", Instant.EPOCH))
                 .state();
 
-        assertThat(state.standbysAfterPromotionOf(instance(2))).isEqualTo(StandbySet.of(List.of(instance(1), instance(3))));
+        assertThat(state.standbysAfterPromotionOf(instance(2)))
+                .isEqualTo(StandbySet.of(List.of(instance(1), instance(3))));
         assertThat(state.standbysAfterPromotionOf(instance(1))).isEqualTo(StandbySet.of(List.of(instance(2))));
     }
 

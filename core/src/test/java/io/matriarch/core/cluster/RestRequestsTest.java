@@ -1,18 +1,17 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.observation.Servers;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.observation.Servers;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.core.testing.Scene;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,29 +1,28 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.instance.TaskProgress;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.instance.TaskProgress;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,27 +1,26 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.instance.TaskOperation;
-import io.matriarch.core.leadership.ChangeProgress;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.core.replication.CommitWarning;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.instance.TaskOperation;
+import io.matriarch.core.leadership.ChangeProgress;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
+import io.matriarch.core.replication.CommitWarning;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -108,7 +107,8 @@ final class RunningOperationsTest {
                 .progress()
                 .deadline();
 
-        assertThat(ChangeProgress.of(state, seen, shown.minusMillis(1), change).react()
+        assertThat(ChangeProgress.of(state, seen, shown.minusMillis(1), change)
+                        .react()
                         .events())
                 .isEmpty();
         assertThat(ChangeProgress.of(state, seen, shown, change).react().events())

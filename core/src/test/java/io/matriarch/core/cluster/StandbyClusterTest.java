@@ -1,35 +1,34 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aStandbyClusterOf;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
-import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -244,7 +243,8 @@ class StandbyClusterTest {
         scene.happened(new InstanceAdded(
                         new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA),
                         scene.now()))
-                .happened(new InstanceJoined(instance(4), new Timeline(1), "streams", Optional.empty(), Optional.empty(), scene.now()));
+                .happened(new InstanceJoined(
+                        instance(4), new Timeline(1), "streams", Optional.empty(), Optional.empty(), scene.now()));
         scene.attached(4)
                 .standbyAt(4, "0/4000000")
                 .standbyAt(2, "0/3000000")

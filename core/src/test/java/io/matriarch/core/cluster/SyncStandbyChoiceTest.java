@@ -1,22 +1,21 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.replication.CommitWarning;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;

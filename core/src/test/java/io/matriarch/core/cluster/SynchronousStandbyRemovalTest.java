@@ -1,16 +1,15 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.instance.TaskProgress;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.instance.TaskProgress;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -62,9 +61,11 @@ final class SynchronousStandbyRemovalTest {
 
     @Test
     void failsAfterAMinute() {
-        assertThat(TaskProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), scene.now().plusSeconds(59))))
+        assertThat(TaskProgress.expired(DecisionContext.preview(
+                        scene.state(), scene.seen(), scene.now().plusSeconds(59))))
                 .isEmpty();
-        assertThat(TaskProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), scene.now().plusSeconds(61))))
+        assertThat(TaskProgress.expired(DecisionContext.preview(
+                        scene.state(), scene.seen(), scene.now().plusSeconds(61))))
                 .singleElement()
                 .isInstanceOf(InstanceTaskFailed.class);
     }

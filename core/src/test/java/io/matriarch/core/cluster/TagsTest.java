@@ -1,27 +1,26 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.observation.Streaming;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.observation.CascadingReplication;
+import io.matriarch.core.observation.Streaming;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +120,8 @@ class TagsTest {
         assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(3)))))
                 .isInstanceOf(Decision.Refused.class);
         // Nor when no other standby is left to acknowledge the commits of the next primary.
-        assertThat(scene.state().standbysAfterPromotionOf(instance(2)).standbys()).containsExactly(instance(1));
+        assertThat(scene.state().standbysAfterPromotionOf(instance(2)).standbys())
+                .containsExactly(instance(1));
     }
 
     @Test
@@ -205,7 +205,8 @@ class TagsTest {
 
     private static Assignment.Follow toldToThird(Scene scene, Optional<Assignment> before) {
         var wanted = Assignments.of(scene.state(), instance(3)).orElseThrow();
-        return (Assignment.Follow) CascadingReplication.directUntilUpstreamStreams(scene.state(), wanted, before, scene.seen());
+        return (Assignment.Follow)
+                CascadingReplication.directUntilUpstreamStreams(scene.state(), wanted, before, scene.seen());
     }
 
     @Test

@@ -1,29 +1,28 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.Reaction;
-import io.matriarch.core.upgrade.UpgradeOrders;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.replication.MembershipProgress;
-import io.matriarch.core.upgrade.MajorUpgradeProgress;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.replication.MembershipProgress;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.upgrade.MajorUpgradeProgress;
+import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,12 +130,15 @@ public final class UpgradingAgents {
             }
         }
         var now = scene.now();
-        var events = MajorUpgradeProgress.react(new DecisionContext(scene.state(), scene.seen(), now, () -> new OperationId("backup")), ClusterDecider.RULES)
+        var events = MajorUpgradeProgress.react(
+                        new DecisionContext(scene.state(), scene.seen(), now, () -> new OperationId("backup")),
+                        ClusterDecider.RULES)
                 .map(Reaction::events)
                 .orElseGet(() -> MembershipProgress.events(
                         scene.state(), scene.seen(), Timings.of(scene.state().settings()), now));
         events.forEach(scene::happened);
-        assertThat(AgentReactions.mayDecideOn(scene.state())).isEqualTo(!scene.state().isOfflineForUpgrade());
+        assertThat(AgentReactions.mayDecideOn(scene.state()))
+                .isEqualTo(!scene.state().isOfflineForUpgrade());
     }
 
     private void follow(int seq, Assignment assignment) {

@@ -1,28 +1,27 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.core.cluster.ClusterDecider;
-import io.matriarch.core.cluster.ModelCluster;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.core.cluster.ClusterDecider;
+import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.cluster.PlannedDecision;
-import io.matriarch.core.plan.Planner;
 import io.matriarch.core.observation.RecordedObservations;
+import io.matriarch.core.plan.Planner;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.wal.Destruction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,8 @@ final class CommandDestructionsTest {
             DecisionContext before, ClusterCommand command, Decision decision) {
         var plan = Planner.of(ClusterDecider.RULES, before, command, ((Decision.Accepted) decision).events());
         return ((CommandAnswer.Accepted)
-                        new PlannedDecision(CommandRequest.of(command), decision, Optional.of(plan), Optional.empty()).preview(0))
+                        new PlannedDecision(CommandRequest.of(command), decision, Optional.of(plan), Optional.empty())
+                                .preview(0))
                 .destroys();
     }
 

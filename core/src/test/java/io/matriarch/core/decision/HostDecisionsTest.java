@@ -1,25 +1,24 @@
 package io.matriarch.core.decision;
 
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.report.IntegrityReport;
-import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +69,10 @@ final class HostDecisionsTest {
 
     @Test
     void anotherVersionDiffersDespiteAnEqualSampleAndAPassedCheck() {
-        assertThat(NEWER.differencesFrom(OLD)).singleElement().asString().contains("may sort differently", "2.41, not 2.36");
+        assertThat(NEWER.differencesFrom(OLD))
+                .singleElement()
+                .asString()
+                .contains("may sort differently", "2.41, not 2.36");
         assertThat(CHECKED.differencesFrom(OLD)).isEqualTo(NEWER.differencesFrom(OLD));
         assertThat(OLD.differencesFrom(CHECKED)).hasSize(1);
         assertThat(CHECKED.differencesFromItsData()).isEqualTo(NEWER.differencesFromItsData());
@@ -234,7 +236,9 @@ final class HostDecisionsTest {
     void aHostReturnsOnlyWithItsProxies() {
         var surveyed = StorageReport.NONE.with(new IntegrityReport(
                 Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.of(OLD), Optional.empty()));
-        for (var trouble : List.of(Condition.about(Condition.Code.SIDECAR_FAILING, "pgbouncer", "pgbouncer exited: no such library"), Condition.about(Condition.Code.SIDECAR_NOT_INSTALLED, "haproxy", "haproxy is not installed"))) {
+        for (var trouble : List.of(
+                Condition.about(Condition.Code.SIDECAR_FAILING, "pgbouncer", "pgbouncer exited: no such library"),
+                Condition.about(Condition.Code.SIDECAR_NOT_INSTALLED, "haproxy", "haproxy is not installed"))) {
             var scene = returning()
                     .primaryAt(1, END)
                     .standbyAt(2, END)
@@ -247,7 +251,10 @@ final class HostDecisionsTest {
                             .member()
                             .hostOrNone()
                             .phase())
-                    .isEqualTo(trouble.is(Condition.Code.SIDECAR_FAILING) ? HostWork.Phase.RETURNING : HostWork.Phase.ENDED);
+                    .isEqualTo(
+                            trouble.is(Condition.Code.SIDECAR_FAILING)
+                                    ? HostWork.Phase.RETURNING
+                                    : HostWork.Phase.ENDED);
         }
     }
 }

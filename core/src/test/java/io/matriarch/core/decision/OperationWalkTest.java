@@ -1,33 +1,32 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.core.cluster.ModelCluster;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.core.cluster.ModelCluster;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.handover.HandoverStep;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.site.SiteRequest;
-import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,11 +53,13 @@ final class OperationWalkTest {
     private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
     private static final ClusterCommand ABORT = new ClusterCommand.Abort(Optional.empty(), false);
 
-    private static final ClusterCommand NOT_TERMINATING = new ClusterCommand.Maintain(Maintenance.Restart.of(instance(1), false));
+    private static final ClusterCommand NOT_TERMINATING =
+            new ClusterCommand.Maintain(Maintenance.Restart.of(instance(1), false));
     private static final ClusterCommand FORCED = new ClusterCommand.Reinit(instance(3));
 
     private static CommandRequest.Options optionsOf(ClusterCommand command) {
-        return new CommandRequest.Options(false, command.equals(FORCED), command.equals(NOT_TERMINATING), Optional.empty());
+        return new CommandRequest.Options(
+                false, command.equals(FORCED), command.equals(NOT_TERMINATING), Optional.empty());
     }
 
     private static List<ClusterCommand> commands(boolean quorum) {
@@ -182,7 +183,8 @@ final class OperationWalkTest {
                     var cluster = moment.copy();
                     lost.chars().forEach(seq -> cluster.lose(seq - '0'));
                     // A refused command has changed nothing, so the first stands for all of them.
-                    if (cluster.send(command, optionsOf(command)) instanceof Decision.Accepted || command.equals(commands.getFirst())) {
+                    if (cluster.send(command, optionsOf(command)) instanceof Decision.Accepted
+                            || command.equals(commands.getFirst())) {
                         try {
                             walk(cluster, lost.length());
                         } catch (AssertionError | RuntimeException failure) {

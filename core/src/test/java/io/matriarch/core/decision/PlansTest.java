@@ -1,36 +1,35 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.core.cluster.ClusterDecider;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.core.plan.Guards;
+import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.cluster.PlannedDecision;
+import io.matriarch.core.plan.Guards;
 import io.matriarch.core.plan.Planner;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,8 +182,16 @@ final class PlansTest {
                 new ClusterCommand.Reinit(instance(3)),
                 replace)) {
             assertThat(refusal(scene, command)).contains("pg-test-2 is drained", "--force");
-            assertThat(refusal(scene, new CommandRequest(command, new CommandRequest.Options(false, false, true, Optional.empty())))).as("with --no-terminate").contains("--force");
-            assertThat(plan(scene, new CommandRequest(command, new CommandRequest.Options(false, true, false, Optional.empty())))
+            assertThat(refusal(
+                            scene,
+                            new CommandRequest(
+                                    command, new CommandRequest.Options(false, false, true, Optional.empty()))))
+                    .as("with --no-terminate")
+                    .contains("--force");
+            assertThat(plan(
+                                    scene,
+                                    new CommandRequest(
+                                            command, new CommandRequest.Options(false, true, false, Optional.empty())))
                             .steps())
                     .isNotEmpty();
         }
@@ -234,13 +241,20 @@ final class PlansTest {
             List<ClusterEvent> events = List.of(new CatalogChangeOrdered(order, scene.now()));
             var instances = Scene.declaration().instances();
 
-            assertThat(Guards.refusal(ClusterDecider.RULES, 
+            assertThat(Guards.refusal(
+                                    ClusterDecider.RULES,
                                     before,
-                                    CommandRequest.of(new ClusterCommand.Apply(new ClusterSpec(Scene.CLUSTER, guarded, instances))), events)
+                                    CommandRequest.of(new ClusterCommand.Apply(
+                                            new ClusterSpec(Scene.CLUSTER, guarded, instances))),
+                                    events)
                             .isPresent())
                     .as(kind.name())
                     .isEqualTo(kind == CatalogObject.Kind.DATABASE || kind == CatalogObject.Kind.SCHEMA);
-            assertThat(Guards.refusal(ClusterDecider.RULES, before, CommandRequest.of(new ClusterCommand.Apply(Scene.declaration())), events))
+            assertThat(Guards.refusal(
+                            ClusterDecider.RULES,
+                            before,
+                            CommandRequest.of(new ClusterCommand.Apply(Scene.declaration())),
+                            events))
                     .isEmpty();
         }
     }
@@ -279,7 +293,8 @@ final class PlansTest {
                     present.withParameters(new TreeMap<>(Map.of("max_connections", connections))),
                     Scene.declaration().instances()));
 
-            assertThat(Planner.of(ClusterDecider.RULES, 
+            assertThat(Planner.of(
+                                    ClusterDecider.RULES,
                                     DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
                                     apply,
                                     List.of(),
@@ -287,7 +302,8 @@ final class PlansTest {
                             .harms())
                     .hasSize(connections.equals("50") ? 1 : 0);
             scene.hostVanishes(2).hostVanishes(3);
-            assertThat(Planner.of(ClusterDecider.RULES, 
+            assertThat(Planner.of(
+                                    ClusterDecider.RULES,
                                     DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
                                     apply,
                                     List.of(),

@@ -1,20 +1,19 @@
 package io.matriarch.core.decision;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.cluster.RunningOperations;
 import io.matriarch.core.cluster.UpgradingAgents;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.core.observation.RecordedObservations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.RecordedObservations;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

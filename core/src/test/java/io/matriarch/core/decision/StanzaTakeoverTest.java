@@ -1,23 +1,22 @@
 package io.matriarch.core.decision;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.member.TaskKind;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.backup.PitrSource;
 import io.matriarch.protocol.spec.ParameterChange;
-import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -47,7 +46,12 @@ class StanzaTakeoverTest {
     }
 
     private static boolean archives(Scene scene) {
-        return scene.state().settings().databaseSettings().origin().orElseThrow().archives();
+        return scene.state()
+                .settings()
+                .databaseSettings()
+                .origin()
+                .orElseThrow()
+                .archives();
     }
 
     @Test
@@ -82,10 +86,14 @@ class StanzaTakeoverTest {
         scene.happened(new ClusterReconfigured(without, scene.now())).commanded(TAKE_OVER);
 
         assertThat(scene.state().settings().databaseSettings().runsWorkers()).isFalse();
-        assertThat(noOrigin.keepingDatesOf(without, scene.now()).databaseSettings().runsWorkers())
+        assertThat(noOrigin.keepingDatesOf(without, scene.now())
+                        .databaseSettings()
+                        .runsWorkers())
                 .isFalse();
-        assertThat(with.keepingDatesOf(without, scene.now()).databaseSettings().runsWorkers()).isTrue();
-        assertThat(without.keepingDatesOf(with, scene.now()).databaseSettings().runsWorkers()).isTrue();
+        assertThat(with.keepingDatesOf(without, scene.now()).databaseSettings().runsWorkers())
+                .isTrue();
+        assertThat(without.keepingDatesOf(with, scene.now()).databaseSettings().runsWorkers())
+                .isTrue();
         assertThat(ParameterChange.of(without, with).readAtStart()).containsExactly("max_worker_processes");
         assertThat(with.parameterDigest()).isNotEqualTo(without.parameterDigest());
     }

@@ -1,6 +1,5 @@
 package io.matriarch.core.disk;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.disk.DiskPolicy.Action;

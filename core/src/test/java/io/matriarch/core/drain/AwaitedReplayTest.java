@@ -1,21 +1,21 @@
 package io.matriarch.core.drain;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.core.cluster.AgentTasks;
 import io.matriarch.core.cluster.UpgradingAgents;
 import io.matriarch.core.decision.Decision;
-import io.matriarch.core.upgrade.UpgradeOrders;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.PostgresReport.Replay;
-import io.matriarch.protocol.report.PostgresReport.Startup;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
-import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
+import io.matriarch.protocol.report.PostgresReport.Replay;
+import io.matriarch.protocol.report.PostgresReport.Startup;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.ZonePolicy;
 import io.matriarch.protocol.upgrade.StepResult;
@@ -24,7 +24,6 @@ import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.upgrade.UpgradeStep;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -171,7 +170,10 @@ class AwaitedReplayTest {
 
     private void replay(int seq, Startup startup, ClientsReport clients) {
         var server = scene.seen().node(Scene.instance(seq)).postgres().orElseThrow();
-        scene.report(seq, server.withReplay(Optional.of(new Replay(false, Optional.empty(), Optional.of(startup)))), Optional.empty())
+        scene.report(
+                        seq,
+                        server.withReplay(Optional.of(new Replay(false, Optional.empty(), Optional.of(startup)))),
+                        Optional.empty())
                 .withClients(seq, clients);
     }
 

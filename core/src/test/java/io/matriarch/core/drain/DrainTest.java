@@ -1,34 +1,33 @@
 package io.matriarch.core.drain;
 
-import io.matriarch.core.cluster.AgentTasks;
-import io.matriarch.core.decision.Decision;
-import io.matriarch.core.leadership.LeaderChangeOperation;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.cluster.AgentTasks;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.leadership.LeaderChangeOperation;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.drain.ClientsReport;
+import io.matriarch.protocol.drain.ClientsReport.Phase;
+import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.protocol.drain.Termination;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.event.SwitchoverEvents.TerminationDecided;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.drain.ClientsReport;
-import io.matriarch.protocol.drain.ClientsReport.Phase;
-import io.matriarch.protocol.drain.DrainOrder;
-import io.matriarch.protocol.drain.Termination;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -157,7 +156,8 @@ class DrainTest {
         healthy.workEnded(1, healthy.state().change().orElseThrow().operation(), Optional.of("no space left"))
                 .react();
         scene.commanded(SWITCHOVER).workEnded(1, operation(), Optional.of("no space left"));
-        scene.withWalDisk(1, 0, Optional.of(AgentReport.HealthCondition.WAL_DISK_FULL)).react();
+        scene.withWalDisk(1, 0, Optional.of(AgentReport.HealthCondition.WAL_DISK_FULL))
+                .react();
 
         assertThat(healthy.recorded()).anyMatch(SwitchoverAbandoned.class::isInstance);
         assertThat(last()).isInstanceOf(SwitchoverPrepared.class);

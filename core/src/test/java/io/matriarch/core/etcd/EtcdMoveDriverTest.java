@@ -1,27 +1,26 @@
 package io.matriarch.core.etcd;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterDecider;
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.cluster.RunningOperations;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Requested;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.EtcdEvents.EtcdMoveEnded;
 import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.etcd.EtcdMove.Outcome;
 import io.matriarch.protocol.etcd.EtcdMove.Phase;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.EtcdEvents.EtcdMoveEnded;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,16 @@
 package io.matriarch.core.failover;
 
-import io.matriarch.core.observation.Timings;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.core.observation.Timings;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.HostProbe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

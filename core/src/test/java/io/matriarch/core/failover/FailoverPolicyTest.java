@@ -1,22 +1,21 @@
 package io.matriarch.core.failover;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.matriarch.core.failover.Assessment.Need;
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -277,7 +276,8 @@ class FailoverPolicyTest {
     }
 
     private static FailsafeRequest appeal() {
-        return new FailsafeRequest(instance(1), new Epoch(1), 4711, 1, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
+        return new FailsafeRequest(
+                instance(1), new Epoch(1), 4711, 1, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.matriarch.core.failover;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,15 +1,14 @@
 package io.matriarch.core.failover;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.Decision;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.evidence.PossibleLoss;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

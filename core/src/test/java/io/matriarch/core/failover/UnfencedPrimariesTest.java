@@ -1,17 +1,16 @@
 package io.matriarch.core.failover;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.LastLeader;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,12 @@
 package io.matriarch.core.failover;
 
-import io.matriarch.core.observation.Timings;
-
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,29 +1,28 @@
 package io.matriarch.core.failover;
 
-
-import static io.matriarch.protocol.spec.CrossZoneSync.OFF;
-import static io.matriarch.protocol.spec.CrossZoneSync.PREFER;
-import static io.matriarch.protocol.spec.CrossZoneSync.REQUIRE;
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static io.matriarch.core.testing.Scene.instance;
+import static io.matriarch.protocol.spec.CrossZoneSync.OFF;
+import static io.matriarch.protocol.spec.CrossZoneSync.PREFER;
+import static io.matriarch.protocol.spec.CrossZoneSync.REQUIRE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.Zones;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.ZonePolicy;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.state.Zones;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -138,7 +137,9 @@ class ZonesTest {
         assertThat(required.standbys()).contains(set(1));
         assertThat(preferred.standbys()).contains(set(3));
         var state = settled("abb", REQUIRE, "").state();
-        assertThat(state.standbysAfterPromotionOf(instance(2))).as("in a forced failover").isEqualTo(set(1));
+        assertThat(state.standbysAfterPromotionOf(instance(2)))
+                .as("in a forced failover")
+                .isEqualTo(set(1));
         assertThat(Zones.of(state).afterSwitchover(instance(1), instance(2))).isEqualTo(set(1));
     }
 

@@ -1,29 +1,28 @@
 package io.matriarch.core.handover;
 
-import io.matriarch.core.cluster.AgentReactions;
-import io.matriarch.core.decision.Decision;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.cluster.AgentReactions;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.handover.HandoverProgress.Next;
 import io.matriarch.core.handover.HandoverProgress.Outcome;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Handover;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Handover;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.matriarch.core.handover;
 
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.handover.HandoverKind;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
+import io.matriarch.protocol.handover.HandoverKind;
 import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.core.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,25 +1,24 @@
 package io.matriarch.core.handover;
 
-import io.matriarch.core.cluster.ModelCluster;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.state.Handover;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.handover.HandoverStep;
-import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.state.Handover;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,44 +1,32 @@
 package io.matriarch.core.journal;
 
+import static io.matriarch.core.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.core.cluster.Assignments;
 import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.cluster.ClusterReactions;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.InstanceRows;
 import io.matriarch.core.decision.Decision;
-
-import static io.matriarch.core.testing.Scene.instance;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.NewerConfiguration;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.state.TimelineNumbers;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleCreated;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
@@ -46,16 +34,27 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.RecordedHistory;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.NewerConfiguration;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.protocol.wal.LastLeader;
-import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.rollout.RestartPlan;
 import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.TimelineNumbers;
+import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.wal.LastLeader;
+import io.matriarch.protocol.wal.RecordedHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -93,14 +92,19 @@ final class JournalRecoveryTest {
                         "the leader key is held by pg-test-2 at etcd revision 9");
         assertThat(Assignments.of(state, instance(2)))
                 .contains(new Assignment.Lead(FOURTH, false, Optional.of(SYSTEM), Optional.empty(), Optional.empty())
-                        .withHistory(Optional.of(new RecordedHistory(new Timeline(4), Optional.empty(), Optional.empty(), Optional.of(DiscardableWal.nothing(SYSTEM)), Optional.empty()))));
+                        .withHistory(Optional.of(new RecordedHistory(
+                                new Timeline(4),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(DiscardableWal.nothing(SYSTEM)),
+                                Optional.empty()))));
         assertThat(state.replacesUntil()).contains(now);
     }
 
     @Test
     void aStandbyLeaderThatIsAdoptedWithoutAnUpstreamIsPromotedInANewEpoch() {
-        var last =
-                new LastLeader(instance(2), FOURTH, false, Optional.empty(), DiscardableWal.nothing(SYSTEM), Optional.empty());
+        var last = new LastLeader(
+                instance(2), FOURTH, false, Optional.empty(), DiscardableWal.nothing(SYSTEM), Optional.empty());
         apply(Scene.declaration());
         etcd(held(2, FOURTH));
         IntStream.rangeClosed(1, 3).forEach(seq -> stopped(seq, 4, "0/5000000", Optional.of(last)));

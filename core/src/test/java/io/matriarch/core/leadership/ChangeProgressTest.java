@@ -1,17 +1,16 @@
 package io.matriarch.core.leadership;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -142,7 +141,9 @@ class ChangeProgressTest {
                         scene.unawareStandbyAt(2, "0/3000500")
                                 .unawareStandbyAt(3, "0/3000900")
                                 .seen(),
-                        scene.now(), scene.state().change().orElseThrow()).react();
+                        scene.now(),
+                        scene.state().change().orElseThrow())
+                .react();
         assertThat(reaction.events()).isEmpty();
     }
 
@@ -155,7 +156,9 @@ class ChangeProgressTest {
     }
 
     private List<ClusterEvent> judged(Instant now) {
-        return ChangeProgress.of(scene.state(), seen, now, scene.state().change().orElseThrow()).react()
+        return ChangeProgress.of(
+                        scene.state(), seen, now, scene.state().change().orElseThrow())
+                .react()
                 .events();
     }
 

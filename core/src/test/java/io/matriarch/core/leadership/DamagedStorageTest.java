@@ -1,28 +1,27 @@
 package io.matriarch.core.leadership;
 
-import io.matriarch.core.cluster.Assignments;
-import io.matriarch.core.decision.Decision;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.cluster.Assignments;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.failover.Assessment;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.wal.Rebuild;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.wal.Rebuild;
 import io.matriarch.protocol.wal.WalDamage;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package io.matriarch.core.leadership;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -90,7 +89,8 @@ class DiskFullSwitchoverTest {
 
     @Test
     void aDiskThatIsNearlyFullAndExhaustedConnectionsAreOnlyReported() {
-        for (var ailment : new HealthCondition[] {HealthCondition.DISK_NEARLY_FULL, HealthCondition.CONNECTIONS_EXHAUSTED}) {
+        for (var ailment :
+                new HealthCondition[] {HealthCondition.DISK_NEARLY_FULL, HealthCondition.CONNECTIONS_EXHAUSTED}) {
             var scene = anHourLater()
                     .withWalDisk(1, 10 * GIB, Optional.of(ailment))
                     .withWalDisk(3, 50 * GIB, Optional.empty())

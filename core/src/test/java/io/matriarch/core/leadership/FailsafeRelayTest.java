@@ -1,16 +1,15 @@
 package io.matriarch.core.leadership;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.report.FrozenPrimary;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

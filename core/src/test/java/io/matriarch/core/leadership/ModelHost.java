@@ -1,22 +1,21 @@
 package io.matriarch.core.leadership;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -122,7 +121,8 @@ public final class ModelHost {
                 Optional.of(new UpgradedData(NEW, END, 1, "00")).filter(_ -> step == UpgradeStep.UPGRADE));
     }
 
-    public PostgresReport server(Optional<NodeAddress> source, boolean streams, List<PostgresReport.StandbyLink> links) {
+    public PostgresReport server(
+            Optional<NodeAddress> source, boolean streams, List<PostgresReport.StandbyLink> links) {
         var receiver = new PostgresReport.Upstream(
                 source, streams, Optional.of(streams ? Duration.ZERO : Duration.ofMinutes(1)), Optional.of(END));
         return data.isEmpty()

@@ -1,14 +1,13 @@
 package io.matriarch.core.leadership;
 
-
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

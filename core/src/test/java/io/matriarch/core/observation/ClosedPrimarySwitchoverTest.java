@@ -1,15 +1,14 @@
 package io.matriarch.core.observation;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.report.ClosedPrimary;
 import io.matriarch.protocol.report.Condition;
-import io.matriarch.core.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -29,7 +28,11 @@ class ClosedPrimarySwitchoverTest {
 
     @Test
     void theSentenceOfAnAgentBefore050DecidesNothing() {
-        var report = scene.withTrouble(2, closed(3)).seen().node(instance(2)).report().orElseThrow();
+        var report = scene.withTrouble(2, closed(3))
+                .seen()
+                .node(instance(2))
+                .report()
+                .orElseThrow();
         var older = report.withConditions(Optional.empty());
 
         assertThat(older.troubles()).containsExactly(closed(3).message());

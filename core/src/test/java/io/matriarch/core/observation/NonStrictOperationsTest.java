@@ -1,45 +1,44 @@
 package io.matriarch.core.observation;
 
-import io.matriarch.core.cluster.ClusterDecider;
-import io.matriarch.core.cluster.UpgradingAgents;
-import io.matriarch.core.decision.Decision;
-
 import static io.matriarch.core.observation.Servers.END;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.cluster.ClusterDecider;
+import io.matriarch.core.cluster.UpgradingAgents;
 import io.matriarch.core.cluster.UpgradingAgents.Data;
-import io.matriarch.core.replication.NeededStandbys;
-import io.matriarch.core.replication.CommitWarning;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.failover.RecordedInputs;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.core.replication.CommitWarning;
+import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
-import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
-import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.rollout.RestartScope;
+import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -238,7 +237,10 @@ final class NonStrictOperationsTest {
     }
 
     private static HostWork.Phase phaseOf(Scene scene, int seq) {
-        return HostEligibility.of(scene.state(), instance(seq)).member().hostOrNone().phase();
+        return HostEligibility.of(scene.state(), instance(seq))
+                .member()
+                .hostOrNone()
+                .phase();
     }
 
     private static Scene cluster() {

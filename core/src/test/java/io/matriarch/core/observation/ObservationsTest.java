@@ -1,6 +1,5 @@
 package io.matriarch.core.observation;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;

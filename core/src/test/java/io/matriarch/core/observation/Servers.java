@@ -1,16 +1,15 @@
 package io.matriarch.core.observation;
 
-import io.matriarch.core.decision.Decision;
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.postgres.ServerVersion;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,18 +1,17 @@
 package io.matriarch.core.observation;
 
-import io.matriarch.core.failover.Assessment;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.failover.Assessment;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.FrozenPrimary;
 import io.matriarch.protocol.report.HostProbe.Result;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.FrozenPrimary;
-import io.matriarch.core.testing.Scene;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

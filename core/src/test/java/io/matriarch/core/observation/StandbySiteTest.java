@@ -1,10 +1,9 @@
 package io.matriarch.core.observation;
 
-import io.matriarch.core.decision.Decision;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.core.decision.Decision;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
@@ -12,13 +11,13 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.PeerServer;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,18 +1,17 @@
 package io.matriarch.core.recovery;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.backup.SystemArchive;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

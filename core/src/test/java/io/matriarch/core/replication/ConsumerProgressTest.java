@@ -1,8 +1,8 @@
 package io.matriarch.core.replication;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerStopped;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerUnverified;
@@ -10,7 +10,6 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.ConsumerFinding;
-import io.matriarch.core.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.matriarch.core.rollout;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,23 +7,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceOverrides;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,7 +79,11 @@ class RolloutProgressTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.of(altered), Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(List.of("max_connections", "work_mem"))))
+                                Optional.of(altered),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(List.of("max_connections", "work_mem"))))
                 .react();
         assertThat(last(scene))
                 .isInstanceOfSatisfying(
@@ -218,7 +221,10 @@ class RolloutProgressTest {
         var switchover = (SwitchoverStarted) last(scene);
         scene.happened(new SwitchoverAbandoned(switchover.operation(), new Epoch(2), "no checkpoint", scene.now()));
         var state = scene.state();
-        assertThat(RolloutProgress.events(new DecisionContext(state, scene.seen(), scene.now(), () -> new OperationId("none")), ClusterDecider.RULES, state.leader().orElseThrow()))
+        assertThat(RolloutProgress.events(
+                        new DecisionContext(state, scene.seen(), scene.now(), () -> new OperationId("none")),
+                        ClusterDecider.RULES,
+                        state.leader().orElseThrow()))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         RolloutAbandoned.class,

@@ -1,21 +1,20 @@
 package io.matriarch.core.rollout;
 
-import io.matriarch.core.observation.Servers;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.observation.Servers;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleCreated;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleSkipped;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleTriggered;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.postgres.ServerVersion;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.rollout.Maintenance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,12 @@
 package io.matriarch.core.rotation;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
-import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
@@ -18,9 +15,11 @@ import io.matriarch.protocol.event.RotationEvents.PasswordRotationCompleted;
 import io.matriarch.protocol.event.RotationEvents.PasswordRotationStarted;
 import io.matriarch.protocol.event.RotationEvents.PasswordsDistributed;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.sidecar.MetricsSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

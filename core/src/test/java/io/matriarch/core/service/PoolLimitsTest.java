@@ -1,15 +1,14 @@
 package io.matriarch.core.service;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,15 +1,14 @@
 package io.matriarch.core.service;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.sidecar.ServiceSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.sidecar.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.matriarch.core.testing;
 
-
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;

@@ -1,41 +1,26 @@
 package io.matriarch.core.testing;
 
-
 import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.cluster.ClusterReactions;
 import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.failover.Assessment;
 import io.matriarch.core.failover.FailoverPolicy;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.report.PostgresReport.Upstream;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.IdGenerator;
@@ -45,18 +30,32 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.report.IntegrityReport;
-import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.report.Condition;
-import io.matriarch.protocol.disk.DiskReport;
-import io.matriarch.protocol.drain.ClientsReport;
-import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.leadership.DurabilityReport;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.IntegrityReport;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
+import io.matriarch.protocol.report.PostgresReport.Upstream;
+import io.matriarch.protocol.report.ResourceHeadroom;
+import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -114,7 +113,8 @@ public final class Scene {
         events.add(new ClusterRegistered(CLUSTER, declaration().settings(), at));
         declaration().instances().forEach(instance -> events.add(new InstanceAdded(instance, at)));
         events.add(new BootstrapStarted(bootstrap, new Epoch(1), instance(1), at));
-        events.add(new BootstrapCompleted(bootstrap, new Epoch(1), instance(1), SYSTEM, new Timeline(1), at, Optional.empty()));
+        events.add(new BootstrapCompleted(
+                bootstrap, new Epoch(1), instance(1), SYSTEM, new Timeline(1), at, Optional.empty()));
         events.add(new InstanceJoined(instance(2), new Timeline(1), "streams", Optional.empty(), Optional.empty(), at));
         events.add(new InstanceJoined(instance(3), new Timeline(1), "streams", Optional.empty(), Optional.empty(), at));
         return events;
@@ -442,28 +442,34 @@ public final class Scene {
         return said(seq, last.postgres(), last.ailment(), last.appeal(), List.of(trouble));
     }
 
-    private Scene said(int seq, PostgresReport server, Optional<HealthCondition> ailment, Optional<FailsafeRequest> appeal) {
+    private Scene said(
+            int seq, PostgresReport server, Optional<HealthCondition> ailment, Optional<FailsafeRequest> appeal) {
         return said(seq, server, ailment, appeal, Condition.in(lastReport(seq)));
     }
 
     private Scene said(
-            int seq, PostgresReport server, Optional<HealthCondition> ailment, Optional<FailsafeRequest> appeal, List<Condition> conditions) {
+            int seq,
+            PostgresReport server,
+            Optional<HealthCondition> ailment,
+            Optional<FailsafeRequest> appeal,
+            List<Condition> conditions) {
         var last = lastReport(seq);
         var report = new AgentReport(
-                last.sequence(),
-                last.instance(),
-                last.accepted(),
-                server,
-                last.heldEpoch(),
-                last.authority(),
-                last.activity(),
-                last.outcomes(),
-                last.obstacle(),
-                last.pledged(),
-                ailment,
-                conditions.stream().map(Condition::legacyText).toList(),
-                appeal,
-                last.archive()).withConditions(Optional.of(conditions).filter(all -> !all.isEmpty()));
+                        last.sequence(),
+                        last.instance(),
+                        last.accepted(),
+                        server,
+                        last.heldEpoch(),
+                        last.authority(),
+                        last.activity(),
+                        last.outcomes(),
+                        last.obstacle(),
+                        last.pledged(),
+                        ailment,
+                        conditions.stream().map(Condition::legacyText).toList(),
+                        appeal,
+                        last.archive())
+                .withConditions(Optional.of(conditions).filter(all -> !all.isEmpty()));
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;
@@ -557,25 +563,26 @@ public final class Scene {
     private Scene with(int seq, Optional<StorageReport> storage, Optional<SiteReport> site) {
         var last = lastReport(seq);
         var report = new AgentReport(
-                last.sequence(),
-                last.instance(),
-                last.accepted(),
-                last.postgres(),
-                last.heldEpoch(),
-                last.authority(),
-                last.activity(),
-                last.outcomes(),
-                last.obstacle(),
-                last.pledged(),
-                last.ailment(),
-                last.troubles(),
-                last.appeal(),
-                last.archive(),
-                last.probe(),
-                last.awaitsFirstWrite(),
-                Optional.empty(),
-                storage,
-                site).withConditions(last.conditions());
+                        last.sequence(),
+                        last.instance(),
+                        last.accepted(),
+                        last.postgres(),
+                        last.heldEpoch(),
+                        last.authority(),
+                        last.activity(),
+                        last.outcomes(),
+                        last.obstacle(),
+                        last.pledged(),
+                        last.ailment(),
+                        last.troubles(),
+                        last.appeal(),
+                        last.archive(),
+                        last.probe(),
+                        last.awaitsFirstWrite(),
+                        Optional.empty(),
+                        storage,
+                        site)
+                .withConditions(last.conditions());
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

@@ -1,6 +1,5 @@
 package io.matriarch.core.time;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

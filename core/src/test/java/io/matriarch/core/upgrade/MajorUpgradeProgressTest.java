@@ -1,33 +1,33 @@
 package io.matriarch.core.upgrade;
 
-
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.Assignments;
 import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.cluster.ClusterReactions;
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.cluster.UpgradingAgents;
 import io.matriarch.core.cluster.UpgradingAgents.Data;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.failover.DetachedStandbys;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
-import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
@@ -35,7 +35,6 @@ import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.upgrade.UpgradeStep;
-import io.matriarch.core.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -430,8 +429,7 @@ final class MajorUpgradeProgressTest {
                     assertThat(agents.run().end().succeeded()).isTrue();
                 } else {
                     agents.lose(lost);
-                    assertThat(agents.run().scene.state().isOfflineForUpgrade())
-                            .isFalse();
+                    assertThat(agents.run().scene.state().isOfflineForUpgrade()).isFalse();
                     agents.bringBack();
                     agents.run();
                 }

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.admin;
 
-
 import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;

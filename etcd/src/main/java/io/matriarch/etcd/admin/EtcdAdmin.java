@@ -1,6 +1,5 @@
 package io.matriarch.etcd.admin;
 
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.AlarmRequest;
@@ -30,12 +29,12 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.client.EtcdFailure;
 import io.matriarch.etcd.client.MemberSession;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

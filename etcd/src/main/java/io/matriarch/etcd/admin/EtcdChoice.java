@@ -3,7 +3,6 @@ package io.matriarch.etcd.admin;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.client.EtcdEndpoint;
 import io.matriarch.etcd.client.EtcdTls;
-
 import io.matriarch.protocol.etcd.EtcdAccess;
 import java.io.UncheckedIOException;
 import java.util.List;

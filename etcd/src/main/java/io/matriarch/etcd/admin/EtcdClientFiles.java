@@ -1,7 +1,6 @@
 package io.matriarch.etcd.admin;
 
 import io.matriarch.etcd.client.EtcdEndpoint;
-
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.admin;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.net.URLDecoder;

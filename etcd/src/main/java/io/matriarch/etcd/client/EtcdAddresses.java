@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.matriarch.etcd.runtime.HostAliases;
 import java.io.IOException;
 import java.net.InetAddress;

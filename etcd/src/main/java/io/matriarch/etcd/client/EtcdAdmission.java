@@ -1,9 +1,8 @@
 package io.matriarch.etcd.client;
 
-
-import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.protocol.etcd.EtcdAccess;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;

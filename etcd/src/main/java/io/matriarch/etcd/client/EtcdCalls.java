@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
@@ -99,7 +98,8 @@ public final class EtcdCalls {
      * <p>The pair costs one round trip, and the read confirms the keepalive: a member that has lost etcd's leadership
      * without knowing it may still answer keepalives, but not a linearizable read.
      */
-    public static EtcdStep.KeepAliveResult keepAliveAndRead(Channel channel, long leaseId, TxnRequest request, Duration limit) {
+    public static EtcdStep.KeepAliveResult keepAliveAndRead(
+            Channel channel, long leaseId, TxnRequest request, Duration limit) {
         var keepAlive = keepAlive(channel, leaseId, limit);
         var read = KVGrpc.newFutureStub(channel)
                 .withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS)

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
@@ -105,8 +104,7 @@ public final class EtcdChannels implements AutoCloseable {
 
     /** One request to one member, which throws nothing but {@link StatusRuntimeException} and returns within {@code limit}. */
     @FunctionalInterface
-public 
-    interface Call<T> {
+    public interface Call<T> {
         T on(Channel channel, Duration limit);
     }
 
@@ -189,8 +187,8 @@ public
                     step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.grant(channel, ttl, limit)));
                 case EtcdStep.KeepAlive<R>(var leaseId, var read, var then) -> {
                     var request = EtcdWire.request(read);
-                    step = then.apply(
-                            askAny(budget, (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, leaseId, request, limit)));
+                    step = then.apply(askAny(
+                            budget, (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, leaseId, request, limit)));
                 }
                 case EtcdStep.Revoke<R>(var leaseId, var then) ->
                     step = then.apply(ask(budget, (channel, limit) -> EtcdCalls.revoke(channel, leaseId, limit)));

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.etcd.EtcdUrls;
 import java.net.URI;

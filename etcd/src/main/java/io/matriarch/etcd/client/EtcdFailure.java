@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 /** etcd has refused a request, or its outcome is unknown. */
 public final class EtcdFailure extends RuntimeException {
 

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
@@ -11,8 +10,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.etcd.EtcdAccess;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 /** What came back from etcd. */
 public sealed interface EtcdReply<T> {
 

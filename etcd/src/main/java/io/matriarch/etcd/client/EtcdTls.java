@@ -1,11 +1,10 @@
 package io.matriarch.etcd.client;
 
-
 import io.grpc.netty.GrpcSslContexts;
 import io.matriarch.etcd.pem.PemBlocks;
 import io.matriarch.etcd.pem.PrivateKeys;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.value.Require;
 import io.netty.handler.ssl.SslContext;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import java.util.List;
 import java.util.Optional;
 

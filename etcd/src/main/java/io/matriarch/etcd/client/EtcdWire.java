@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;

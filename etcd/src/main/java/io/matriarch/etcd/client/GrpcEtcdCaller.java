@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.grpc.StatusRuntimeException;
 import io.matriarch.core.time.Ticker;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.util.function.Consumer;
 /** {@link EtcdCaller} on a real etcd: each call runs on a virtual thread of its own. */
 public final class GrpcEtcdCaller implements EtcdCaller {
     private static final Duration STREAM_CHECK_INTERVAL = Duration.ofSeconds(1);
-
 
     private final EtcdChannels channels;
     private final Ticker ticker;
@@ -35,7 +33,8 @@ public final class GrpcEtcdCaller implements EtcdCaller {
             var remaining = stream()
                     .flatMap(open -> open.keepAlive(leaseId, budget.remaining().dividedBy(2)));
             if (remaining.isPresent()) {
-                var beat = new EtcdStep.KeepAliveResult(remaining.get(), new EtcdTransaction.Answer(true, List.of(), 0));
+                var beat =
+                        new EtcdStep.KeepAliveResult(remaining.get(), new EtcdTransaction.Answer(true, List.of(), 0));
                 return channels.result(then.apply(new EtcdReply.Answer<>(beat)), budget);
             }
         }

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -38,7 +37,8 @@ record GrpcMemberSession(EtcdMember member, Ticker ticker) implements MemberSess
     public long keepAlive(long leaseId, Duration timeout) {
         return ask(
                         timeout,
-                        (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, leaseId, TxnRequest.getDefaultInstance(), limit)
+                        (channel, limit) -> EtcdCalls.keepAliveAndRead(
+                                        channel, leaseId, TxnRequest.getDefaultInstance(), limit)
                                 .remaining())
                 .orElse(0L);
     }

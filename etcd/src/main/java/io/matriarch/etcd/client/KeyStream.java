@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchProgressRequest;
@@ -49,7 +48,8 @@ public final class KeyStream implements ClientResponseObserver<WatchRequest, Wat
 
     /** Like {@link #requestProgress}, but rarely asks while the polls are answered on the stream's own connection. */
     public boolean livesAfterPollOn(Channel polled) {
-        return (polled.equals(channel) && unanswered.get() == 0 && ++polls % POLLS_PER_PROGRESS_REQUEST != 0) || requestProgress();
+        return (polled.equals(channel) && unanswered.get() == 0 && ++polls % POLLS_PER_PROGRESS_REQUEST != 0)
+                || requestProgress();
     }
 
     /** Sends a progress request; false if the last ones are unanswered. To be called periodically. */

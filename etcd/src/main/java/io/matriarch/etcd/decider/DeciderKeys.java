@@ -1,7 +1,6 @@
 package io.matriarch.etcd.decider;
 
 import io.matriarch.etcd.lease.LeaderKeys;
-
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.etcd.decider;
 
-
-import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.MemberReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Optional;
 import java.util.SortedMap;
 

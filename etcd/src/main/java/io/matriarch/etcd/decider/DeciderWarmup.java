@@ -1,9 +1,6 @@
 package io.matriarch.etcd.decider;
 
-
 import io.matriarch.protocol.agent.LoggedDecision;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
@@ -11,6 +8,8 @@ import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 
 /** Builds the JSON writers for an agent's first decision, which takes tens of milliseconds, before a failover has to wait for them. */

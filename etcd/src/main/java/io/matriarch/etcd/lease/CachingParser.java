@@ -1,6 +1,5 @@
 package io.matriarch.etcd.lease;
 
-
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.lease;
 
-
 import io.matriarch.etcd.client.EtcdTransaction;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.lease;
 
-
 import io.matriarch.protocol.id.Epoch;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -1,21 +1,20 @@
 package io.matriarch.etcd.lease;
 
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.Budget;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdCalls;
 import io.matriarch.etcd.client.EtcdChannels;
+import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdSpace;
 import io.matriarch.etcd.client.GrpcEtcdCaller;
-
-import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

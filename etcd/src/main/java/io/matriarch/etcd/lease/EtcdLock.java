@@ -1,5 +1,6 @@
 package io.matriarch.etcd.lease;
 
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.Budget;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.client.EtcdCalls;
@@ -7,11 +8,9 @@ import io.matriarch.etcd.client.EtcdChannels;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.client.EtcdTransaction;
-import io.matriarch.etcd.client.EtcdWire;
-
 import io.matriarch.etcd.client.EtcdTransaction.Condition;
 import io.matriarch.etcd.client.EtcdTransaction.Operation;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.client.EtcdWire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +94,8 @@ public final class EtcdLock implements AutoCloseable {
         var validUntil = ticker.nanos() + hold.ttl().toNanos();
         var read = EtcdWire.request(LeaderTransactions.readOne(hold.key()));
         return switch (channels.ask(
-                Budget.of(ticker, timeout), (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, hold.leaseId(), read, limit))) {
+                Budget.of(ticker, timeout),
+                (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, hold.leaseId(), read, limit))) {
             case EtcdReply.Answer<EtcdStep.KeepAliveResult>(var beat) ->
                 LeaderTransactions.one(beat.answer())
                                 .filter(stored -> stored.leaseId() == hold.leaseId())

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.lease;
 
-
 import io.matriarch.protocol.id.ClusterName;
 
 /**

@@ -3,11 +3,10 @@ package io.matriarch.etcd.lease;
 import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdSpace;
-
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;

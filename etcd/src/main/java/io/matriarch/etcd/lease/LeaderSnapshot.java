@@ -1,10 +1,9 @@
 package io.matriarch.etcd.lease;
 
 import io.matriarch.core.observation.StoredStandbys;
-
 import io.matriarch.etcd.client.EtcdTransaction.Stored;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import java.util.Optional;
 
 /**

@@ -2,12 +2,11 @@ package io.matriarch.etcd.lease;
 
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdTransaction;
-
 import io.matriarch.etcd.client.EtcdTransaction.Condition;
 import io.matriarch.etcd.client.EtcdTransaction.Operation;
 import io.matriarch.etcd.client.EtcdTransaction.Stored;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.member.MemberNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +71,8 @@ public final class LeaderTransactions {
                         new Condition.HasValue(keys.leader(), patroniName(leader.takenBy())),
                         new Condition.HasValue(keys.epoch(), leader.text()),
                         new Condition.Unchanged(keys.standbys(), seen)),
-                List.of(new Operation.Write(keys.standbys(), StandbyKey.text(next, patroniName(leader.takenBy()), names), 0)),
+                List.of(new Operation.Write(
+                        keys.standbys(), StandbyKey.text(next, patroniName(leader.takenBy()), names), 0)),
                 readAll);
     }
 

@@ -1,7 +1,6 @@
 package io.matriarch.etcd.lease;
 
 import io.matriarch.core.observation.LeaderWatch;
-
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;

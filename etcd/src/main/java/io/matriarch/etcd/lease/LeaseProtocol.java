@@ -1,12 +1,13 @@
 package io.matriarch.etcd.lease;
 
 import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.etcd.client.EtcdStep;
-import io.matriarch.etcd.client.EtcdTransaction;
-
 import io.matriarch.etcd.client.EtcdReply.Answer;
-import io.matriarch.etcd.client.EtcdReply.NoSuchLease;
 import io.matriarch.etcd.client.EtcdReply.NoAnswer;
+import io.matriarch.etcd.client.EtcdReply.NoSuchLease;
+import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.client.EtcdStep.Done;
+import io.matriarch.etcd.client.EtcdStep.Transact;
+import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
@@ -14,12 +15,10 @@ import io.matriarch.etcd.lease.LeaderLease.Publication;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Release;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.etcd.client.EtcdStep.Done;
-import io.matriarch.etcd.client.EtcdStep.Transact;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.member.MemberNames;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;

@@ -1,14 +1,13 @@
 package io.matriarch.etcd.lease;
 
-import io.matriarch.etcd.client.EtcdStep;
-import io.matriarch.etcd.client.EtcdTransaction;
-
 import io.matriarch.etcd.client.EtcdReply.Answer;
-import io.matriarch.etcd.client.EtcdReply.NoSuchLease;
 import io.matriarch.etcd.client.EtcdReply.NoAnswer;
+import io.matriarch.etcd.client.EtcdReply.NoSuchLease;
+import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.client.EtcdStep.Done;
+import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Publication;
-import io.matriarch.etcd.client.EtcdStep.Done;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -74,8 +73,7 @@ final class MemberKey {
 
     private EtcdStep<Boolean> revokeAndPublishCluster(Optional<MemberLease> earlier, Publication publication) {
         // Best effort: otherwise the old lease expires.
-        return earlier.<EtcdStep<Boolean>>map(
-                        old -> new EtcdStep.Revoke<>(old.id(), _ -> publishCluster(publication)))
+        return earlier.<EtcdStep<Boolean>>map(old -> new EtcdStep.Revoke<>(old.id(), _ -> publishCluster(publication)))
                 .orElseGet(() -> publishCluster(publication));
     }
 

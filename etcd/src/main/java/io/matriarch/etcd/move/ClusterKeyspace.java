@@ -1,6 +1,5 @@
 package io.matriarch.etcd.move;
 
-
 import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;

@@ -1,12 +1,11 @@
 package io.matriarch.etcd.move;
 
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdConnection;
-
 import io.matriarch.etcd.move.EtcdTransition.Survey;
 import io.matriarch.etcd.move.EtcdTransition.Verdict;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

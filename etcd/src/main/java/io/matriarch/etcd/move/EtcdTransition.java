@@ -1,16 +1,15 @@
 package io.matriarch.etcd.move;
 
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.client.EtcdFailure;
 import io.matriarch.etcd.lease.ClusterLocation;
-
-import io.matriarch.etcd.move.MemberKeys.Reading;
 import io.matriarch.etcd.lease.ClusterLocation.Active;
 import io.matriarch.etcd.lease.ClusterLocation.Invited;
 import io.matriarch.etcd.lease.ClusterLocation.Sealed;
+import io.matriarch.etcd.move.MemberKeys.Reading;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.core.time.Ticker;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListSet;

@@ -1,9 +1,5 @@
 package io.matriarch.etcd.move;
 
-import io.matriarch.etcd.client.EtcdFailure;
-import io.matriarch.etcd.client.MemberSession;
-import io.matriarch.etcd.lease.ClusterLocation;
-
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -20,11 +16,14 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.matriarch.etcd.lease.EpochRecord;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdAdmission;
+import io.matriarch.etcd.client.EtcdFailure;
+import io.matriarch.etcd.client.MemberSession;
+import io.matriarch.etcd.lease.ClusterLocation;
+import io.matriarch.etcd.lease.EpochRecord;
 import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +95,8 @@ final class MemberKeys implements AutoCloseable {
                 epoch.map(KeyValue::getModRevision).orElse(0L),
                 found(answer, 1).flatMap(_ -> text).flatMap(EpochRecord::parse).map(EpochRecord::takenBy),
                 found(answer, 2).map(key -> key.getValue().toStringUtf8()),
-                found(answer, 3).map(key -> new ClusterLocation.Invited(key.getValue().toStringUtf8())));
+                found(answer, 3)
+                        .map(key -> new ClusterLocation.Invited(key.getValue().toStringUtf8())));
     }
 
     /** Whether {@code other} knows a lease that is granted here. Cluster IDs cannot tell: they are equal wherever the initial peer URLs were. */

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.pem;
 
-
 import io.matriarch.protocol.value.Require;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,8 +1,7 @@
 package io.matriarch.etcd.pem;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Require;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 /**
  * The carrier threads of virtual threads. The JDK has one for each processor, and a virtual thread that waits for the
  * initialization of a class blocks its carrier. With two processors, two such waits stop all virtual threads, including

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Objects;

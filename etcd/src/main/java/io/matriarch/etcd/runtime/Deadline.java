@@ -1,7 +1,6 @@
 package io.matriarch.etcd.runtime;
 
 import io.matriarch.core.time.Ticker;
-
 import java.time.Duration;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 import java.time.Duration;
 
 /** Waiting, for adapters that have to poll a process or a starting server. */

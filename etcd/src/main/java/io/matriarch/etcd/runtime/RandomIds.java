@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
 import java.util.UUID;

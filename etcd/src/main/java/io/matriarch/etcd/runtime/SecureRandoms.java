@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 import java.security.SecureRandom;
 
 /** The random source for passwords. */

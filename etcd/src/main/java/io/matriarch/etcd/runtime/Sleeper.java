@@ -1,6 +1,5 @@
 package io.matriarch.etcd.runtime;
 
-
 import java.time.Duration;
 
 /** Waiting, for command line and tools; actors use timers. */

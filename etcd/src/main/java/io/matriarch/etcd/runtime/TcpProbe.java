@@ -1,8 +1,7 @@
 package io.matriarch.etcd.runtime;
 
-
-import io.matriarch.protocol.report.HostProbe.Result;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.report.HostProbe.Result;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -1,28 +1,27 @@
 package io.matriarch.etcd.vip;
 
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.WatchResponse;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.Budget;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.client.EtcdCalls;
 import io.matriarch.etcd.client.EtcdChannels;
+import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.client.EtcdTransaction;
+import io.matriarch.etcd.client.EtcdTransaction.Condition;
+import io.matriarch.etcd.client.EtcdTransaction.Operation;
 import io.matriarch.etcd.client.EtcdWire;
 import io.matriarch.etcd.client.HourlyCompaction;
 import io.matriarch.etcd.client.KeyStream;
+import io.matriarch.etcd.lease.ClusterLocation;
 import io.matriarch.etcd.lease.EpochRecord;
 import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.etcd.lease.LeaderTransactions;
-
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.WatchResponse;
-import io.matriarch.etcd.client.EtcdTransaction.Condition;
-import io.matriarch.etcd.client.EtcdTransaction.Operation;
-import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.etcd.lease.ClusterLocation;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.member.AgentConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -161,7 +160,8 @@ public final class EtcdVirtualIpKey implements VirtualIpKey {
                 channels.ask(Budget.of(ticker, timeout), (channel, limit) -> EtcdCalls.txn(channel, request, limit));
         return reply instanceof EtcdReply.Answer<EtcdTransaction.Answer>(var answer)
                 ? Optional.of(seeRead(
-                        new VirtualIpObservation(LeaderTransactions.one(answer), answer.revision(), ticker.nanos()), known))
+                        new VirtualIpObservation(LeaderTransactions.one(answer), answer.revision(), ticker.nanos()),
+                        known))
                 : Optional.empty();
     }
 
@@ -198,7 +198,8 @@ public final class EtcdVirtualIpKey implements VirtualIpKey {
                 List.of(condition, new Condition.HasValue(epochKey, new EpochRecord(record.epoch(), self).text())),
                 List.of(new Operation.Write(key, record.text(), leaseId)),
                 List.of(new Operation.Read(epochKey))));
-        return switch (channels.ask(budget, (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, leaseId, request, limit))) {
+        return switch (channels.ask(
+                budget, (channel, limit) -> EtcdCalls.keepAliveAndRead(channel, leaseId, request, limit))) {
             case EtcdReply.Answer<EtcdStep.KeepAliveResult>(var beat) -> {
                 if (!beat.answer().succeeded()) {
                     yield LeaderTransactions.one(beat.answer())

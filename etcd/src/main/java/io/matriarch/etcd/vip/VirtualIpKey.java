@@ -1,6 +1,5 @@
 package io.matriarch.etcd.vip;
 
-
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.vip;
 
-
 import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.etcd.vip;
 
-
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package io.matriarch.etcd.watch;
 
 import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdChannels;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.etcd.lease.LeaderTransactions;
-
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
-import io.matriarch.core.time.Ticker;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;

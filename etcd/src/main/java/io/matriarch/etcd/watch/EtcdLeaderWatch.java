@@ -1,16 +1,15 @@
 package io.matriarch.etcd.watch;
 
 import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdChannels;
 import io.matriarch.etcd.client.GrpcEtcdCaller;
 import io.matriarch.etcd.lease.LeaderKeys;
-
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.time.Ticker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,15 @@
 package io.matriarch.etcd.watch;
 
+import io.etcd.jetcd.api.WatchResponse;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.Budget;
 import io.matriarch.etcd.client.EtcdCalls;
 import io.matriarch.etcd.client.EtcdChannels;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdTransaction;
+import io.matriarch.etcd.client.EtcdTransaction.Answer;
 import io.matriarch.etcd.client.EtcdWire;
 import io.matriarch.etcd.client.KeyStream;
-
-import io.etcd.jetcd.api.WatchResponse;
-import io.matriarch.etcd.client.EtcdTransaction.Answer;
-import io.matriarch.core.time.Ticker;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

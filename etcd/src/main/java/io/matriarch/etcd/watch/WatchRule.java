@@ -1,14 +1,13 @@
 package io.matriarch.etcd.watch;
 
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.etcd.client.EtcdReply;
+import io.matriarch.etcd.client.EtcdReply.Answer;
+import io.matriarch.etcd.client.EtcdReply.NoAnswer;
+import io.matriarch.etcd.client.EtcdReply.NoSuchLease;
 import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.lease.LeaderTransactions;
 import io.matriarch.etcd.lease.LeadershipRule;
-
-import io.matriarch.etcd.client.EtcdReply.Answer;
-import io.matriarch.etcd.client.EtcdReply.NoSuchLease;
-import io.matriarch.etcd.client.EtcdReply.NoAnswer;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -41,6 +40,8 @@ public final class WatchRule {
     }
 
     private static Optional<LeaderKey> silence(String why, long sinceAnswerNanos) {
-        return sinceAnswerNanos >= UNREACHABLE_AFTER.toNanos() ? Optional.of(new LeaderKey.Unknown(why)) : Optional.empty();
+        return sinceAnswerNanos >= UNREACHABLE_AFTER.toNanos()
+                ? Optional.of(new LeaderKey.Unknown(why))
+                : Optional.empty();
     }
 }

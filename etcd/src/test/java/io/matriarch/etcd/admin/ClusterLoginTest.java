@@ -1,6 +1,5 @@
 package io.matriarch.etcd.admin;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.ClusterName;

@@ -1,11 +1,10 @@
 package io.matriarch.etcd.client;
 
-import io.matriarch.etcd.lease.EpochRecord;
-import io.matriarch.etcd.lease.LeaderKeys;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.etcd.lease.EpochRecord;
+import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

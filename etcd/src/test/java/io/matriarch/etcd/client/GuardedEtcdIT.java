@@ -1,10 +1,5 @@
 package io.matriarch.etcd.client;
 
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.etcd.lease.EtcdLeaderLease;
-import io.matriarch.etcd.lease.LeaderLease;
-import io.matriarch.etcd.watch.EtcdLeaderWatch;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
@@ -13,18 +8,22 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.lease.EtcdLeaderLease;
+import io.matriarch.etcd.lease.LeaderLease;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
+import io.matriarch.etcd.testing.TestAuthority;
+import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.etcd.watch.EtcdLeaderWatch;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.etcd.EtcdAccess.Login;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestAuthority;
-import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

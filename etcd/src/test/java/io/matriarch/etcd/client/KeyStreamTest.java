@@ -1,6 +1,5 @@
 package io.matriarch.etcd.client;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;

@@ -1,15 +1,14 @@
 package io.matriarch.etcd.client;
 
-import io.matriarch.etcd.lease.EtcdLock;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.lease.EtcdLock;
+import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.etcd.testing.TestAuthority;
 import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.protocol.etcd.EtcdAccess;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

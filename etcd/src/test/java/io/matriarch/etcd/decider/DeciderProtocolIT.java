@@ -1,15 +1,17 @@
 package io.matriarch.etcd.decider;
 
+import static io.matriarch.core.testing.Scene.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.lease.EtcdClientLoaded;
 import io.matriarch.etcd.lease.LeaderKeys;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.etcd.watch.EtcdLeaderWatch;
-
-import static io.matriarch.core.testing.Scene.instance;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.protocol.agent.AgentOrders;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.LoggedDecision;
@@ -17,9 +19,6 @@ import io.matriarch.protocol.agent.MemberReport;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Scene;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

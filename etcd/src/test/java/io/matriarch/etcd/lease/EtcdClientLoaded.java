@@ -1,13 +1,12 @@
 package io.matriarch.etcd.lease;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.time.Duration;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;

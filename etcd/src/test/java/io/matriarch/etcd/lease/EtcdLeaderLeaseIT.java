@@ -1,9 +1,5 @@
 package io.matriarch.etcd.lease;
 
-import io.matriarch.etcd.client.EtcdAdmission;
-import io.matriarch.etcd.client.EtcdChannels;
-import io.matriarch.etcd.client.LostAnswers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
@@ -12,21 +8,24 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.client.EtcdAdmission;
+import io.matriarch.etcd.client.EtcdChannels;
+import io.matriarch.etcd.client.LostAnswers;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Publication;
 import io.matriarch.etcd.lease.LeaderLease.Release;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.member.MemberNames;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -93,7 +92,8 @@ class EtcdLeaderLeaseIT {
         one.recordStandbys(held, standbys, 0, PATIENCE);
 
         assertThat(one.publish(leading("pg-test-1", held, "7"), PATIENCE)).isTrue();
-        var keys = two.readPublished(List.of("leader", "members/a", "sync"), PATIENCE).orElseThrow();
+        var keys = two.readPublished(List.of("leader", "members/a", "sync"), PATIENCE)
+                .orElseThrow();
         assertThat(keys).containsEntry("leader", "a").containsKey("members/a");
         assertThat(keys.get("sync")).contains("\"leader\":\"a\"", "\"sync_standby\":\"b\"");
         assertThat(StandbyKey.parse(keys.getOrDefault("sync", ""))).contains(standbys);

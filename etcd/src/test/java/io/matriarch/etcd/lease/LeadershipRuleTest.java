@@ -1,13 +1,12 @@
 package io.matriarch.etcd.lease;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.etcd.client.EtcdTransaction.Stored;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.etcd.lease.LeadershipRule.Verdict;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;

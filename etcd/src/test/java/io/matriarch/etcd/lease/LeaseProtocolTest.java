@@ -1,22 +1,21 @@
 package io.matriarch.etcd.lease;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.client.EtcdTransaction;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.matriarch.etcd.client.EtcdTransaction.Stored;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.etcd.client.EtcdTransaction.Stored;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,8 +168,8 @@ class LeaseProtocolTest {
         return etcd.run(new EtcdStep.Transact<LeaderSnapshot>(transactions.read(), reply -> switch (reply) {
                     case EtcdReply.Answer<EtcdTransaction.Answer>(var answer) ->
                         new EtcdStep.Done<>(LeaderTransactions.snapshot(answer));
-                    case EtcdReply.NoSuchLease<EtcdTransaction.Answer> _, EtcdReply.NoAnswer<EtcdTransaction.Answer> _ ->
-                        throw new AssertionError(reply);
+                    case EtcdReply.NoSuchLease<EtcdTransaction.Answer> _,
+                            EtcdReply.NoAnswer<EtcdTransaction.Answer> _ -> throw new AssertionError(reply);
                 }))
                 .epochRevision();
     }

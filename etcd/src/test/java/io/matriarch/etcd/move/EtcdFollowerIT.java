@@ -1,27 +1,26 @@
 package io.matriarch.etcd.move;
 
-import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.etcd.client.EtcdFailure;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.client.EtcdFailure;
 import io.matriarch.etcd.lease.EtcdLeaderLease;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
 import io.matriarch.etcd.move.EtcdTransition.Verdict;
+import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.etcd.runtime.RandomIds;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.etcd.runtime.FreePort;
-import io.matriarch.etcd.runtime.RandomIds;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,9 @@
 package io.matriarch.etcd.runtime;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.HostProbe.Result;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.report.HostProbe.Result;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

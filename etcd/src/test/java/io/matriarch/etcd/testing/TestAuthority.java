@@ -1,6 +1,5 @@
 package io.matriarch.etcd.testing;
 
-
 import io.matriarch.protocol.etcd.EtcdAccess.Identity;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.matriarch.etcd.testing;
 
 import io.matriarch.core.testing.Eventually;
-
 import io.matriarch.etcd.runtime.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;

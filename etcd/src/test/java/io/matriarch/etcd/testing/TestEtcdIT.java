@@ -1,9 +1,8 @@
 package io.matriarch.etcd.testing;
 
-import io.matriarch.core.testing.Eventually;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Eventually;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

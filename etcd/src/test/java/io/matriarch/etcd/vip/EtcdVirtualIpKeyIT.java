@@ -1,17 +1,16 @@
 package io.matriarch.etcd.vip;
 
-import io.matriarch.etcd.client.EtcdAdmission;
-import io.matriarch.etcd.lease.EtcdClientLoaded;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.etcd.client.EtcdAdmission;
+import io.matriarch.etcd.lease.EtcdClientLoaded;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.etcd.vip.VirtualIpKey.Outcome;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;

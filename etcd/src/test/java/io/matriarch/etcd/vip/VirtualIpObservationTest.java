@@ -1,6 +1,5 @@
 package io.matriarch.etcd.vip;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.etcd.client.EtcdTransaction.Stored;
@@ -11,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class VirtualIpObservationTest {
 
-    private static final VirtualIpRecord RECORD = new VirtualIpRecord("pg-test-1", new Epoch(5), Duration.ofMillis(2_800));
+    private static final VirtualIpRecord RECORD =
+            new VirtualIpRecord("pg-test-1", new Epoch(5), Duration.ofMillis(2_800));
 
     private static VirtualIpObservation seen(String text, long keyRevision, long revision, long sinceMillis) {
         return new VirtualIpObservation(

@@ -1,21 +1,20 @@
 package io.matriarch.etcd.watch;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.lease.EtcdClientLoaded;
 import io.matriarch.etcd.lease.EtcdLeaderLease;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.etcd.testing.TestEtcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.access;
 
-
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.access;
 
-
 import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.access;
 
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.access;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +26,8 @@ public record TokenFile(Path path) {
             throw failure("read", failed);
         }
         if (!text.matches("[\\x21-\\x7E]{1," + MAX_LENGTH + "}")) {
-            throw new IOException(
-                    "%s: expected one token of 1 to %d printable characters without spaces".formatted(path, MAX_LENGTH));
+            throw new IOException("%s: expected one token of 1 to %d printable characters without spaces"
+                    .formatted(path, MAX_LENGTH));
         }
         return new Secret(text);
     }

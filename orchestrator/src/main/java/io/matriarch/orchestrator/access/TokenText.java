@@ -1,12 +1,9 @@
 package io.matriarch.orchestrator.access;
 
-
 import com.google.common.hash.Hashing;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.postgres.Secret;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.access;
 
-
+import io.matriarch.core.time.Ticker;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.persistence.token.TokenStore;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.apply;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.orchestrator.route.Call;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.route.AsyncJournal;
+import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.command.Refusal;

@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.apply;
 
-
 import io.matriarch.core.decision.Plan;
+import io.matriarch.orchestrator.backup.RepositoryCheck;
 import io.matriarch.orchestrator.explain.DestructionBody;
 import io.matriarch.orchestrator.explain.PlanBody;
+import io.matriarch.orchestrator.inventory.ApplyPlan;
+import io.matriarch.orchestrator.inventory.Inventory;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.ApplyBody;
-import io.matriarch.orchestrator.inventory.ApplyPlan;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.inventory.Inventory;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.wal.Destruction;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.orchestrator.backup.RepositoryCheck;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,45 +1,44 @@
 package io.matriarch.orchestrator.apply;
 
-
-import io.matriarch.core.cluster.ClusterDecider;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
-import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.catalog.CatalogDecisions;
 import io.matriarch.core.catalog.CatalogPlans;
-import io.matriarch.core.drain.DrainWarnings;
+import io.matriarch.core.cluster.ClusterDecider;
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.core.drain.DrainWarnings;
 import io.matriarch.core.plan.Planner;
-import io.matriarch.orchestrator.etcd.EtcdChanges;
-import io.matriarch.orchestrator.risk.AccessNotices;
-import io.matriarch.orchestrator.handover.HandoverFailure;
-import io.matriarch.orchestrator.handover.HandoverPlanner;
+import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.orchestrator.backup.RepositoryProbes;
-import io.matriarch.orchestrator.operation.Placements;
-import io.matriarch.orchestrator.route.BoundedRequests;
-import io.matriarch.orchestrator.route.AsyncJournal;
-import io.matriarch.orchestrator.route.Rejection;
-import io.matriarch.orchestrator.wire.ApplyBody;
-import io.matriarch.orchestrator.inventory.ApplyPlan;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.inventory.Inventory;
-import io.matriarch.orchestrator.variable.InventoryError;
-import io.matriarch.orchestrator.inventory.PlanStep;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.defaults.NewClusterNotes;
+import io.matriarch.orchestrator.etcd.EtcdChanges;
+import io.matriarch.orchestrator.handover.HandoverFailure;
+import io.matriarch.orchestrator.handover.HandoverPlanner;
 import io.matriarch.orchestrator.inventory.ApplyDestructions;
-import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.orchestrator.inventory.ApplyPlan;
+import io.matriarch.orchestrator.inventory.Inventory;
+import io.matriarch.orchestrator.inventory.PlanStep;
+import io.matriarch.orchestrator.operation.Placements;
+import io.matriarch.orchestrator.risk.AccessNotices;
+import io.matriarch.orchestrator.route.AsyncJournal;
+import io.matriarch.orchestrator.route.BoundedRequests;
+import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.orchestrator.variable.InventoryError;
+import io.matriarch.orchestrator.wire.ApplyBody;
+import io.matriarch.protocol.backup.TestedVersions;
 import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.backup.TestedVersions;
+import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.wal.Destruction;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -95,7 +94,8 @@ final class ApplyPlanning {
                 .thenCompose(drifts ->
                         journal.async(() -> draft(withDefaults(inventory, views), views, drifts, conflicts, moveEtcd)))
                 .thenCompose(draft -> repositories
-                        .map(probes -> new RepositoryValidation(probes, inventory, states(views)).run(draft, after, dryRun))
+                        .map(probes ->
+                                new RepositoryValidation(probes, inventory, states(views)).run(draft, after, dryRun))
                         .orElseGet(() -> CompletableFuture.completedStage(draft)));
     }
 
@@ -336,7 +336,8 @@ final class ApplyPlanning {
                 .map(PlanStep.Restart.class::cast)
                 .forEach(restart -> restarted.put(restart.cluster(), restart.instances()));
         inventory.clusters().forEach((name, declared) -> {
-            var context = byName.getOrDefault(name, new ClusterView(ClusterState.unknown(name), 0, List.of())).contextWithBackups(now);
+            var context = byName.getOrDefault(name, new ClusterView(ClusterState.unknown(name), 0, List.of()))
+                    .contextWithBackups(now);
             var command = new ClusterCommand.Apply(Optional.ofNullable(drifts.get(name))
                     .map(drift -> declared.spec().with(drift.findings()))
                     .orElse(declared.spec()));
@@ -345,7 +346,12 @@ final class ApplyPlanning {
                     switch (ClusterDecider.decide(
                             context.state(), command, context.observations(), context.now(), context.ids())) {
                         case Decision.Accepted accepted ->
-                            Planner.of(ClusterDecider.RULES, context, command, accepted.events(), restarted.getOrDefault(name, List.of()));
+                            Planner.of(
+                                    ClusterDecider.RULES,
+                                    context,
+                                    command,
+                                    accepted.events(),
+                                    restarted.getOrDefault(name, List.of()));
                         case Decision.Refused(Refusal.Guarded guarded) -> throw Rejection.of(guarded);
                         case Decision.Refused(var refusal) ->
                             Planner.of(ClusterDecider.RULES, context, command, List.of())

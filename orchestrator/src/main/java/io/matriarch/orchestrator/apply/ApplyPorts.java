@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.apply;
 
-
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.orchestrator.backup.RepositoryHosts;
 import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.etcd.EtcdChanges;
 import io.matriarch.orchestrator.handover.HandoverPlanner;
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.orchestrator.backup.RepositoryHosts;
 import java.time.InstantSource;
 import java.util.Optional;
 

@@ -1,25 +1,24 @@
 package io.matriarch.orchestrator.apply;
 
-
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.operation.Placements;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.request.ApplyRequest;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.BoundedRequests;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.ApplyBody;
-import io.matriarch.orchestrator.request.ApplyRequest;
 import io.matriarch.orchestrator.wire.Problem.Violation;
 import io.matriarch.orchestrator.yaml.YamlReader;
 import io.matriarch.protocol.access.Attribution;
@@ -95,7 +94,8 @@ public final class ApplyResource {
         var dryRun = request.dryRun().orElse(false) || call.isDryRun();
         var moveEtcd = call.flag(MOVE_ETCD);
         var _ = call.attribution();
-        var until = request.after().map(_ -> clock.instant().plus(PART_DURATION)).orElse(Instant.MAX);
+        var until =
+                request.after().map(_ -> clock.instant().plus(PART_DURATION)).orElse(Instant.MAX);
         var after = request.after().orElse("");
         return gateway.allWithRemoved()
                 .thenCompose(views -> journal.async(() -> InventoryRequests.read(
@@ -127,7 +127,8 @@ public final class ApplyResource {
                         COMMANDS_AT_ONCE,
                         () -> clock.instant().isBefore(until),
                         declared -> commands.send(declared)
-                                .thenApply(answer -> new ClusterAnswer(declared.spec().name(), answer)))
+                                .thenApply(answer ->
+                                        new ClusterAnswer(declared.spec().name(), answer)))
                 .thenApply(results -> draft.body(
                         false,
                         answers(results, call.attribution()),

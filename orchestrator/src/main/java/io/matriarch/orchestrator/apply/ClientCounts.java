@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.apply;
 
-
 import io.matriarch.agent.access.AcceptedRules;
 import io.matriarch.agent.access.AccessRules;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.observation.RecordedObservations;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.defaults.ConnectedClients;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.protocol.drain.ClientsReport.Connected;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.DurabilityReport;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.drain.ClientsReport.Connected;
-import io.matriarch.protocol.leadership.DurabilityReport;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

@@ -1,30 +1,29 @@
 package io.matriarch.orchestrator.apply;
 
-
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.orchestrator.route.AsyncJournal;
+import io.matriarch.orchestrator.secret.SecretRevisions;
+import io.matriarch.orchestrator.secret.SecretRevisions.Change;
+import io.matriarch.orchestrator.secret.SecretRevisions.View;
+import io.matriarch.orchestrator.secret.SystemPasswords;
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.spec.LdapAccount;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.etcd.EtcdSecrets;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.S3Spec;
+import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.postgres.RoleSpec;
-import io.matriarch.protocol.backup.S3Spec;
-import io.matriarch.orchestrator.secret.SystemPasswords;
-import io.matriarch.orchestrator.secret.SecretRevisions;
-import io.matriarch.orchestrator.secret.SecretRevisions.Change;
-import io.matriarch.orchestrator.secret.SecretRevisions.View;
+import io.matriarch.protocol.spec.LdapAccount;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +215,12 @@ public final class DeclaredSecrets {
         var cluster = before.name();
         var own = sources.declared().systemPasswords();
         var hasExternalUpstream = sources.upstream().isEmpty()
-                && sources.declared().spec().settings().databaseSettings().upstream().isPresent();
+                && sources.declared()
+                        .spec()
+                        .settings()
+                        .databaseSettings()
+                        .upstream()
+                        .isPresent();
         var wanted = new TreeMap<>(own);
         if (before.lifecycle() != Lifecycle.UNKNOWN && !hasExternalUpstream) {
             wanted.keySet().removeIf(name -> secrets.get(cluster, name).isPresent());
@@ -236,7 +240,8 @@ public final class DeclaredSecrets {
         sources.upstream()
                 .filter(_ -> secrets.get(cluster, SecretNames.FROM_HOSTS).isEmpty())
                 .ifPresent(upstream -> {
-                    var theirs = revisions.view(upstream, synchronizeStore(upstream).settings());
+                    var theirs =
+                            revisions.view(upstream, synchronizeStore(upstream).settings());
                     SERVER_PASSWORDS.forEach(name -> changes.put(
                             name, new Change(secrets.get(cluster, name), theirs.get(name), Optional.of(upstream))));
                 });

@@ -1,24 +1,23 @@
 package io.matriarch.orchestrator.apply;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.etcd.EtcdMoveOperation;
+import io.matriarch.etcd.admin.ClusterLogin;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.etcd.EtcdChanges;
 import io.matriarch.orchestrator.etcd.EtcdChanges.Cancel;
 import io.matriarch.orchestrator.etcd.EtcdChanges.Move;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Fault;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Rejection;
-import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.orchestrator.variable.InventoryError;
-import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.etcd.admin.ClusterLogin;
+import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.etcd.EtcdMove;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +70,8 @@ record EtcdPlan(Optional<EtcdChanges> etcd, List<EtcdChanges.Finding> findings) 
                 .thenCompose(_ -> send(spec, gateway, call, blocking));
     }
 
-    private CompletionStage<CommandAnswer> send(ClusterSpec spec, ClusterGateway gateway, Call call, AsyncJournal blocking) {
+    private CompletionStage<CommandAnswer> send(
+            ClusterSpec spec, ClusterGateway gateway, Call call, AsyncJournal blocking) {
         var cluster = spec.name();
         var move = moves().filter(one -> one.cluster().equals(cluster)).findFirst();
         var cancel =

@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.apply;
 
-
-import io.matriarch.orchestrator.operation.Placements;
-import io.matriarch.orchestrator.route.Fault;
-import io.matriarch.orchestrator.route.Rejection;
-import io.matriarch.orchestrator.request.ApplyRequest;
-import io.matriarch.orchestrator.wire.Problem.Violation;
-import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.orchestrator.inventory.Inventory;
-import io.matriarch.orchestrator.variable.InventoryError;
-import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
-import io.matriarch.orchestrator.yaml.SecretSource;
+import io.matriarch.orchestrator.operation.Placements;
+import io.matriarch.orchestrator.request.ApplyRequest;
+import io.matriarch.orchestrator.route.Fault;
+import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.variable.HostLookup;
+import io.matriarch.orchestrator.variable.InventoryError;
+import io.matriarch.orchestrator.variable.InventoryNotice;
+import io.matriarch.orchestrator.wire.Problem.Violation;
+import io.matriarch.orchestrator.wire.SafeText;
+import io.matriarch.orchestrator.yaml.SecretSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

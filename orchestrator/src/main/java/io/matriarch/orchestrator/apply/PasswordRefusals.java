@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.apply;
 
-
 import io.matriarch.agent.access.PublishedPasswords;
+import io.matriarch.orchestrator.secret.SystemPasswords;
+import io.matriarch.orchestrator.variable.Declarations;
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.InventoryError;
-import io.matriarch.orchestrator.variable.Declarations;
 import io.matriarch.orchestrator.yaml.YamlNode;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.spec.LdapAccount;
-import io.matriarch.orchestrator.secret.SystemPasswords;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.apply;
 
-
+import io.matriarch.orchestrator.backup.RepositoryCheck;
 import io.matriarch.orchestrator.backup.RepositoryProbes;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.inventory.Inventory;
-import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.defaults.DefaultRetention;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.orchestrator.inventory.Inventory;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.backup.BackupSchedule;
 import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.orchestrator.backup.RepositoryCheck;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

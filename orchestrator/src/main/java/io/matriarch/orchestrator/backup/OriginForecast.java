@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.backup;
 
-
-import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.backup.PitrSource;
 import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.Retention;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,23 +1,22 @@
 package io.matriarch.orchestrator.backup;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.access.PublishedPasswords;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.backup.TestedVersions;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.backup.BackrestVersion;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.backup.TestedVersions;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.wal.Destruction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

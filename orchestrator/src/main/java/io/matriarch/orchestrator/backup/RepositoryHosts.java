@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.backup;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.backup.Retention;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.backup;
 
-
 import io.matriarch.orchestrator.route.BoundedRequests;
 import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

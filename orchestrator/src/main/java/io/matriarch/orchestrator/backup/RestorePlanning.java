@@ -1,28 +1,27 @@
 package io.matriarch.orchestrator.backup;
 
-
 import io.matriarch.core.cluster.ClusterDecider;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Plan;
 import io.matriarch.core.plan.Planner;
+import io.matriarch.core.recovery.RestorePlan;
+import io.matriarch.core.recovery.RestorePlanner;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.explain.IncidentLog;
 import io.matriarch.orchestrator.journal.IncidentLogs;
-import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.AsyncJournal;
+import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Rejection;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.job.RestoreQuery;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.recovery.RestorePlan;
-import io.matriarch.core.recovery.RestorePlanner;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,14 +39,15 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
 
     public CompletionStage<DecisionContext> context(ClusterName cluster) {
         return gateway.view(cluster)
-                .thenApply(view ->
-                        view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster)).context(clock.instant()));
+                .thenApply(view -> view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster))
+                        .context(clock.instant()));
     }
 
     /** Like {@link #context}, with the reported backups, for a command whose plan is computed here. */
     CompletionStage<DecisionContext> contextOfPlan(ClusterName cluster) {
         return gateway.view(cluster)
-                .thenApply(view -> view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster)).contextWithBackups(clock.instant()));
+                .thenApply(view -> view.orElseThrow(() -> AsyncJournal.noSuchCluster(cluster))
+                        .contextWithBackups(clock.instant()));
     }
 
     /**

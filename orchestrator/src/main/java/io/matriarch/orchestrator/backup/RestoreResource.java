@@ -1,33 +1,32 @@
 package io.matriarch.orchestrator.backup;
 
-
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.core.recovery.RestorePlan;
+import io.matriarch.core.recovery.RestorePlanner;
 import io.matriarch.orchestrator.operation.AffectedClusters;
 import io.matriarch.orchestrator.operation.CommandResource;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.request.RestoreRequest;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.RestoreRequest;
 import io.matriarch.orchestrator.wire.RecoveryBody;
 import io.matriarch.orchestrator.wire.RestorePlanBody;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.job.RestoreQuery;
 import io.matriarch.protocol.leadership.DurabilityReport;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.recovery.RestorePlan;
-import io.matriarch.core.recovery.RestorePlanner;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -132,8 +131,9 @@ public record RestoreResource(RestorePlanning planning) {
                         && state.instance(id).orElseThrow().spec().role().mayBePromoted()
                         && asked.instance()
                                 .map(id::equals)
-                                .orElseGet(() ->
-                                        HostEligibility.of(state, id).differences().isEmpty()));
+                                .orElseGet(() -> HostEligibility.of(state, id)
+                                        .differences()
+                                        .isEmpty()));
         return planning.planner(state, hosts, !hosts.isEmpty(), Optional.of(query(asked)));
     }
 
@@ -174,7 +174,9 @@ public record RestoreResource(RestorePlanning planning) {
     private static List<String> warnings(
             DecisionContext context, RestorePlanner planner, RestorePlan plan, ClusterCommand.Restore asked) {
         var warnings = new ArrayList<String>();
-        HostEligibility.of(context.state(), plan.host()).finding().ifPresent(what -> warnings.add(plan.host() + " " + what));
+        HostEligibility.of(context.state(), plan.host())
+                .finding()
+                .ifPresent(what -> warnings.add(plan.host() + " " + what));
         if (changesVersion(context.state(), plan)) {
             warnings.add("the cluster returns to PostgreSQL %d, which every host needs; all other members are cloned"
                     .formatted(plan.archive().major()));
@@ -215,12 +217,18 @@ public record RestoreResource(RestorePlanning planning) {
     private static Optional<String> subscriptionWarning(DecisionContext context) {
         var consequence =
                 "publishers do not resend what %s received after the target, so copy the subscribed tables again";
-        var subscriptions = primaryFirst(
-                        context, id -> context.observations().node(id).currentReport().isPresent())
-                .stream()
-                .flatMap(id -> context.observations().node(id).storage().integrityOrNone().durability().stream())
-                .map(DurabilityReport::subscriptions)
-                .findFirst();
+        var subscriptions =
+                primaryFirst(
+                                context,
+                                id -> context.observations()
+                                        .node(id)
+                                        .currentReport()
+                                        .isPresent())
+                        .stream()
+                        .flatMap(
+                                id -> context.observations().node(id).storage().integrityOrNone().durability().stream())
+                        .map(DurabilityReport::subscriptions)
+                        .findFirst();
         if (subscriptions.isEmpty()) {
             return Optional.of(
                     "it is not known whether the cluster has subscriptions; " + consequence.formatted("those"));
@@ -237,8 +245,8 @@ public record RestoreResource(RestorePlanning planning) {
         var body = Bodies.read(call.checkParameters(), RestoreRequest.class);
         var target = Bodies.checked("/target", body.target(), value -> RecoveryTarget.parse(body.to(), value));
         var timeline = body.timeline().map(number -> Bodies.checked("/timeline", number, Timeline::new));
-        var restoration = Bodies.checked(
-                "/backup", body.backup(), backup -> new RestoreSpec(target, backup, timeline, false));
+        var restoration =
+                Bodies.checked("/backup", body.backup(), backup -> new RestoreSpec(target, backup, timeline, false));
         var exclusive = Bodies.checked(
                 "/exclusive",
                 body.exclusive().orElse(false),

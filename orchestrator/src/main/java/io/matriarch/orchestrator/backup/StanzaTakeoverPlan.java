@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.backup;
 
-
+import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.wal.Destruction;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

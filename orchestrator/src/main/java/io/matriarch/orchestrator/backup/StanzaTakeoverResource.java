@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.backup;
 
-
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
@@ -8,16 +7,16 @@ import io.matriarch.core.decision.Plan;
 import io.matriarch.orchestrator.explain.DestructionBody;
 import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.operation.CommandResource;
-import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.StanzaTakeoverPlanBody;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.backup.BackupType;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.backup;
 
-
+import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.backup.BackrestOptions;
+import io.matriarch.protocol.backup.PitrSource;
 import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.wal.Destruction;
-import io.matriarch.protocol.backup.PitrSource;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

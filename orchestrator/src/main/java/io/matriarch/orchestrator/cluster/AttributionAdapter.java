@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.EventSeq;
 import io.matriarch.persistence.serialization.AttributedEvent;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import java.io.Serial;
 

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.cluster;
 
 import io.matriarch.core.catalog.CatalogProgress;
-
 import io.matriarch.core.cluster.ClockWatch;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,9 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.decision.CommandAnswer;
-
-import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.BackoffSupervisorStrategy;
 import akka.actor.typed.Behavior;
@@ -22,24 +18,27 @@ import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import akka.persistence.typed.javadsl.ReplyEffect;
 import akka.persistence.typed.javadsl.SignalHandler;
+import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.ClusterCondition;
-import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.site.SiteMessenger;
 import io.matriarch.orchestrator.node.NodeCommand;
 import io.matriarch.orchestrator.node.NodeEvent;
 import io.matriarch.persistence.journal.SnapshotPolicy;
 import io.matriarch.persistence.projection.EventTags;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -154,7 +153,10 @@ public final class ClusterActor
 
     /** The behavior of the cluster {@code name}. Its other site may be a cluster of this installation. */
     public static Behavior<Message> create(
-            ClusterName name, PersistenceId persistenceId, ClusterDependencies dependencies, SiteMessenger.Clusters others) {
+            ClusterName name,
+            PersistenceId persistenceId,
+            ClusterDependencies dependencies,
+            SiteMessenger.Clusters others) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             var actor = new ClusterActor(context, timers, name, persistenceId, dependencies, others);
             return Behaviors.supervise(StashFailureUnwrapper.around(Behaviors.intercept(() -> actor.reads, actor)))
@@ -229,7 +231,8 @@ public final class ClusterActor
             case GetView(var replyTo) -> Effect().reply(replyTo, reconciler.view(state));
             case FindDrift find -> withoutEvents(() -> reconciler.supervisors().findDrift(state, find));
             case Reconnect order -> withoutEvents(() -> reconciler.supervisors().reconnect(order));
-            case ReadCatalog read -> withoutEvents(() -> reconciler.supervisors().readCatalog(read));
+            case ReadCatalog read ->
+                withoutEvents(() -> reconciler.supervisors().readCatalog(read));
             case Callback callback ->
                 callback.incarnation() == mailbox.incarnation()
                         ? onCallback(state, callback)

@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.cluster;
 
-
-import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.orchestrator.node.NodeConnector;
 import io.matriarch.persistence.journal.JournalHead;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Function;

@@ -2,22 +2,20 @@ package io.matriarch.orchestrator.cluster;
 
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
-
-import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.cluster;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.orchestrator.event.EventNarrator;
 import io.matriarch.orchestrator.event.EventSentences;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.cluster;
 
+import io.matriarch.core.cluster.PlannedDecision;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Decision;
-
-import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.cluster.PlannedDecision;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;

@@ -2,26 +2,25 @@ package io.matriarch.orchestrator.cluster;
 
 import io.matriarch.core.cluster.DecisionImport;
 import io.matriarch.core.decision.CommandAnswer;
-
 import io.matriarch.core.decision.Requested;
 import io.matriarch.core.journal.JournalGap;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.client.EtcdCaller;
+import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.decider.DeciderKeys;
 import io.matriarch.etcd.decider.DeciderProtocol;
 import io.matriarch.etcd.decider.DeciderView;
-import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.watch.WatchRule;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.LoggedDecision;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -191,7 +190,8 @@ final class DeciderKey {
      * changed. One with an outdated journal would overwrite a newer state.
      */
     private boolean isWanted(ClusterState state, Observations seen) {
-        var hasReports = seen.nodes().values().stream().anyMatch(node -> node.currentReport().isPresent());
+        var hasReports = seen.nodes().values().stream()
+                .anyMatch(node -> node.currentReport().isPresent());
         return (hasReports || !isStored(commandedAt)) && !JournalGap.exists(state, seen);
     }
 

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import io.matriarch.core.cluster.ClockWatch;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.handover.HandoverRecovery;
-
+import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.handover.HandoverProgress;
 import io.matriarch.core.handover.HandoverProgress.Next;
 import io.matriarch.core.handover.HandoverProgress.Outcome;
-import io.matriarch.core.decision.Reaction;
-import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.handover.HandoverRecovery;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Handover;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.IdGenerator;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Handover;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import io.matriarch.core.handover.HandoverProgress.Outcome;
 import io.matriarch.protocol.state.ClusterState;
 import java.util.function.Consumer;

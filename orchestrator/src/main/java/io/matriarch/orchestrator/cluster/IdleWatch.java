@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.time.SteadyClock;
-
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.cluster.ClockWatch;
 import io.matriarch.core.cluster.Idleness;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.time.SteadyClock;
 import io.matriarch.orchestrator.node.NodeEvent;
 import io.matriarch.orchestrator.node.NodeListener;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
@@ -127,7 +126,9 @@ final class IdleWatch implements NodeListener {
         if (context.now().isBefore(lent.until())
                 && lent.holdsKey()
                 && lent.clockWatch().correction(context, lent.clock().gap()).isEmpty()) {
-            lent.key().ifPresent(key -> key.advance(lent.state(), lent.sequence(), context.observations(), context.now()));
+            lent.key()
+                    .ifPresent(
+                            key -> key.advance(lent.state(), lent.sequence(), context.observations(), context.now()));
         } else {
             interrupt();
         }

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.job.JobAssignments;
-
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.cluster.ClockWatch;
+import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.job.JobAssignments;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.job.JobOrders;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.SortedMap;

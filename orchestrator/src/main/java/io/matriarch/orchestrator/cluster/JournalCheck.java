@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import io.matriarch.persistence.journal.JournalHead;

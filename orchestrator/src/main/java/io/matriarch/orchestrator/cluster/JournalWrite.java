@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.cluster;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import io.matriarch.core.observation.LeaderWatch;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.state.ClusterState;

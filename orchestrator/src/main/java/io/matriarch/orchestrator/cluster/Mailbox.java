@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import akka.actor.typed.ActorRef;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 

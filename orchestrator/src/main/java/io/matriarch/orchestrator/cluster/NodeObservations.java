@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.observation.ReportIntake;
-
 import io.matriarch.core.observation.Contact;
 import io.matriarch.core.observation.Observations;
+import io.matriarch.core.observation.ReportIntake;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.orchestrator.node.NodeEvent;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 
 /** Applies the supervisors' messages to the observations. */

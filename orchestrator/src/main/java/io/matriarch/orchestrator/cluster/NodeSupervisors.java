@@ -1,40 +1,39 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.cluster.AgentTasks;
-import io.matriarch.core.cluster.Assignments;
-import io.matriarch.core.leadership.ChangeProgress;
-import io.matriarch.core.leadership.FailsafeRelay;
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.cluster.AgentTasks;
+import io.matriarch.core.cluster.Assignments;
 import io.matriarch.core.cluster.ClockWatch;
-import io.matriarch.core.observation.CascadingReplication;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.journal.JournalGap;
-import io.matriarch.core.replication.ConsumerProgress;
+import io.matriarch.core.leadership.ChangeProgress;
+import io.matriarch.core.leadership.FailsafeRelay;
+import io.matriarch.core.observation.CascadingReplication;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.replication.ConsumerProgress;
 import io.matriarch.orchestrator.node.NodeCommand;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
+import io.matriarch.orchestrator.node.NodeListener;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.orchestrator.node.NodeSupervisor;
-import io.matriarch.orchestrator.node.NodeListener;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.drain.Reconnection;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.Handover;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.state.PasswordRotation;
 import io.matriarch.protocol.state.Rollout;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.drain.Reconnection;
-import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,7 +85,8 @@ final class NodeSupervisors {
     private @Nullable ClusterState directed;
     private int spawned;
 
-    NodeSupervisors(ActorContext<ClusterActor.Message> context, ClusterDependencies dependencies, NodeListener listener) {
+    NodeSupervisors(
+            ActorContext<ClusterActor.Message> context, ClusterDependencies dependencies, NodeListener listener) {
         this.context = context;
         this.dependencies = dependencies;
         this.listener = listener;
@@ -104,8 +104,7 @@ final class NodeSupervisors {
     /**
      * Brings all supervisors in line with the state. Called for every tick and report, mostly with an unchanged state.
      */
-    @SuppressWarnings(
-            "ReferenceEquality") // an equal copy of the state is only processed again, which is harmless
+    @SuppressWarnings("ReferenceEquality") // an equal copy of the state is only processed again, which is harmless
     void direct(ClusterState state, Observations seen, Instant now) {
         if (state != directed || JournalGap.doubtsLeader(state, seen, now)) {
             connect(state);
@@ -290,8 +289,7 @@ final class NodeSupervisors {
                         .equals(Optional.of(work.epoch())))
                 .filter(work -> !Objects.equals(work, tasks.put(id, work)))
                 .ifPresent(work -> tell(
-                        id,
-                        new NodeCommand.Perform(work.operation(), work.epoch(), work.work(), work.restoration())));
+                        id, new NodeCommand.Perform(work.operation(), work.epoch(), work.work(), work.restoration())));
     }
 
     private void spawn(NodeProfile profile) {

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.decision.Reaction;
-
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.etcd.EtcdMoveDriver;
-import io.matriarch.core.site.SiteMessenger;
 import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.site.SiteMessenger;
 import io.matriarch.protocol.event.ClusterEvent;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,43 +1,42 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.cluster.ClusterDecider;
-import io.matriarch.core.cluster.ClusterReactions;
-import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.cluster.InstanceRows;
-import io.matriarch.core.cluster.LiveInputs;
-import io.matriarch.core.cluster.RunningOperations;
-import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.core.decision.Reaction;
-import io.matriarch.core.time.SteadyClock;
-import io.matriarch.core.upgrade.UpgradeOrders;
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.backup.BackupCalendar;
 import io.matriarch.core.cluster.ClockWatch;
-import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.cluster.ClusterDecider;
+import io.matriarch.core.cluster.ClusterReactions;
+import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.Idleness;
-import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.core.cluster.InstanceRows;
+import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.cluster.RunningOperations;
+import io.matriarch.core.decision.ClusterCondition;
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.failover.Assessment.Need;
 import io.matriarch.core.failover.UnfencedPrimaries;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.Observations;
+import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.core.time.SteadyClock;
+import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.orchestrator.node.NodeCommand;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.orchestrator.node.NodeEvent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.RecordedTimes;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.value.RecordedTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -259,7 +258,8 @@ final class Reconciler {
             tick(TICK);
             var why = "the node supervisor terminated unexpectedly";
             var now = clock.instant();
-            seen = NodeObservations.add(state, seen, new NodeEvent.Detached(instance, Reach.AGENT_UNREACHABLE, why), now);
+            seen = NodeObservations.add(
+                    state, seen, new NodeEvent.Detached(instance, Reach.AGENT_UNREACHABLE, why), now);
         }
     }
 
@@ -329,7 +329,8 @@ final class Reconciler {
         direct(state);
         var healthy = ClusterCondition.isAllHealthy(state, seen);
         if (!healthy) {
-            UnfencedPrimaries.toBeFenced(state, seen).forEach(id -> supervisors.fenceFormerPrimary(id, clock.instant()));
+            UnfencedPrimaries.toBeFenced(state, seen)
+                    .forEach(id -> supervisors.fenceFormerPrimary(id, clock.instant()));
         }
         if (healthy && reaction.needs().isEmpty() && beginsToIdle(state, now)) {
             timers.cancel(ClusterActor.Tick.TICK);

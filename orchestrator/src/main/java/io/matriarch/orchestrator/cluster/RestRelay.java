@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.cluster.RestRequests;
-import io.matriarch.core.decision.CommandAnswer;
-
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
-import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.core.cluster.RestRequests;
+import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.orchestrator.node.NodeEvent;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.agent.RestReply;
 import io.matriarch.protocol.agent.RestRequest;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.event.InstanceEvents.InstanceReloadOrdered;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import io.matriarch.core.observation.Observations;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;

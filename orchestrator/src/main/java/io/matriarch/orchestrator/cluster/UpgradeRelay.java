@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.cluster;
 
-
-import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.core.cluster.ClockWatch;
+import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.config;
 
-
 /**
  * One error in a configuration.
  *

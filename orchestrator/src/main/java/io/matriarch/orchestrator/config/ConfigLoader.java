@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.config;
 
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
+import io.matriarch.core.text.SpellingSuggestion;
 import io.matriarch.orchestrator.config.ConfigReading.Invalid;
 import io.matriarch.orchestrator.config.ConfigReading.Loaded;
-import io.matriarch.core.text.SpellingSuggestion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.matriarch.orchestrator.config;
 
-
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.etcd.pem.PrivateKeys;
 import io.matriarch.orchestrator.access.AccountToken;
 import io.matriarch.orchestrator.access.TokenFile;
 import io.matriarch.orchestrator.config.MatriarchConfig.Cluster;
@@ -13,11 +13,10 @@ import io.matriarch.orchestrator.config.MatriarchConfig.Monitoring;
 import io.matriarch.orchestrator.config.MatriarchConfig.Node;
 import io.matriarch.orchestrator.config.MatriarchConfig.Postgres;
 import io.matriarch.orchestrator.config.MatriarchConfig.Ssh;
-import io.matriarch.etcd.pem.PrivateKeys;
-import io.matriarch.protocol.value.Require;
+import io.matriarch.orchestrator.tls.TlsSettings;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.orchestrator.tls.TlsSettings;
+import io.matriarch.protocol.value.Require;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

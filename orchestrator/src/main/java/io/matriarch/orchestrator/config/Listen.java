@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.config;
 
-
 import io.matriarch.protocol.value.Require;
 import java.net.InetAddress;
 

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.config;
 
-
+import io.matriarch.orchestrator.tls.TlsSettings;
+import io.matriarch.orchestrator.webhook.Webhook;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.KeyFile;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.orchestrator.tls.TlsSettings;
-import io.matriarch.orchestrator.webhook.Webhook;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

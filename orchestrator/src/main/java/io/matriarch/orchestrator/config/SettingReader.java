@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.config;
 
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.matriarch.protocol.postgres.Secret;

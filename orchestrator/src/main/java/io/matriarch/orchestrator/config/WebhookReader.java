@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.config;
 
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.matriarch.orchestrator.event.EventTypes;
-import io.matriarch.protocol.value.Require;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.core.text.SpellingSuggestion;
+import io.matriarch.orchestrator.event.EventTypes;
 import io.matriarch.orchestrator.webhook.SigningKey;
 import io.matriarch.orchestrator.webhook.Webhook;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Require;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,8 @@ final class WebhookReader {
             new TreeSet<>(entry.root().keySet())
                     .stream()
                             .filter(field -> !FIELDS.contains(field))
-                            .forEach(field -> refuse(field, "", "unknown setting" + SpellingSuggestion.question(field, FIELDS)));
+                            .forEach(field ->
+                                    refuse(field, "", "unknown setting" + SpellingSuggestion.question(field, FIELDS)));
             var name = text(
                     "name", "1 to 63 letters, digits, _ and -", text -> SettingReader.matching(text, "[\\w-]{1,63}"));
             name.filter(known -> !names.add(known))

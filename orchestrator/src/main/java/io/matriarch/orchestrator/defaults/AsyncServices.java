@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.defaults;
 
-
-import io.matriarch.protocol.member.Member;
+import io.matriarch.core.service.Routing;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.sidecar.ServiceSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.core.service.Routing;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.defaults;
 
-
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.InventoryKey;
 import io.matriarch.orchestrator.variable.InventoryKeys;

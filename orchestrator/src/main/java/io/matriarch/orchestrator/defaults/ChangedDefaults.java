@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.defaults;
 
-
-import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.core.service.PoolLimits;
 import io.matriarch.orchestrator.variable.Declarations;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.core.service.PoolLimits;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.defaults;
 
-
-import io.matriarch.orchestrator.variable.InventoryNotice;
-import io.matriarch.orchestrator.variable.HostLookup;
 import io.matriarch.orchestrator.variable.Declarations;
 import io.matriarch.orchestrator.variable.Findings;
+import io.matriarch.orchestrator.variable.HostLookup;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.IgnoredKeys;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.orchestrator.yaml.YamlNode;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

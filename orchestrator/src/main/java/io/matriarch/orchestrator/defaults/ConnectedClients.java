@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.defaults;
 
-
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.defaults;
 
-
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.util.List;
 import java.util.Locale;

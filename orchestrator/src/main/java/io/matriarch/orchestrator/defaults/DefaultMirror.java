@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.defaults;
 
-
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.backup.BackupSpec;

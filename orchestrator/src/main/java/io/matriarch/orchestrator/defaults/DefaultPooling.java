@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.defaults;
 
-
+import io.matriarch.core.service.PoolLimits;
+import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolMode;
-import io.matriarch.core.service.PoolLimits;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.defaults;
 
-
 import io.matriarch.core.time.Crontab;
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.backup.BackupSchedule;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.List;

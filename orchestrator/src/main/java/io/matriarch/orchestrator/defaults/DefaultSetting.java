@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.defaults;
 
-
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.defaults;
 
-
 import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.orchestrator.yaml.YamlReader;

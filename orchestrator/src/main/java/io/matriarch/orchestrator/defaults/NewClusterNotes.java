@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.defaults;
 
-
-import io.matriarch.protocol.spec.DefaultParameters;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DefaultParameters;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.dns;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.sidecar.DnsSpec;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

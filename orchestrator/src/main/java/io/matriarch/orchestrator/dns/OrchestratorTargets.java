@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.dns;
 
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.dns;
 
-
 import java.util.OptionalLong;
 
 /**

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.dns;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.dns;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,8 +81,8 @@ public final class ServiceDiscovery implements AutoCloseable {
             Pause pause) {
         var directories = List.of(
                 new ClusterFiles(targets, ".yml", ScrapeTargets::of), new ClusterFiles(hosts, "", DnsRecords::of));
-        var keeper =
-                new ServiceDiscovery(clusters, directories, hosts.resolve(OTHER_NAMES), orchestrators, journalEnd, pause);
+        var keeper = new ServiceDiscovery(
+                clusters, directories, hosts.resolve(OTHER_NAMES), orchestrators, journalEnd, pause);
         keeper.thread.start();
         return keeper;
     }

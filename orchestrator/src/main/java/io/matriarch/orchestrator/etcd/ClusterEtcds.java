@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.etcd;
 
-
-import io.matriarch.etcd.client.EtcdCaller;
-import io.matriarch.etcd.watch.EtcdLeaderWatch;
-import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.core.observation.LeaderWatch;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.client.EtcdCaller;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.move.ClusterKeyspace;
-import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.move.EtcdFollower;
+import io.matriarch.etcd.watch.EtcdLeaderWatch;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.time.Ticker;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.etcd;
 
-
 import io.matriarch.etcd.client.EtcdConnection;
 import java.util.List;
 

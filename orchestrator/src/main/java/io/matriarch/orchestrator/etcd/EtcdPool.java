@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.etcd;
 
-
-import io.matriarch.etcd.client.EtcdCaller;
+import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.admin.EtcdClientFiles;
-import io.matriarch.etcd.watch.EtcdLeaderWatch;
-import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.watch.EtcdLeaderWatch;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.time.Ticker;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

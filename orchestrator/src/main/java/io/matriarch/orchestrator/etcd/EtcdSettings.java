@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.etcd;
 
-
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.admin.ClusterLogin;
+import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.admin.LoginFiles;
-import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.etcd.EtcdSecrets;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.orchestrator.secret.SecretRevisions;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.etcd;
 
-
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

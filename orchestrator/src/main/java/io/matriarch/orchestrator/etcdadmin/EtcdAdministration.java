@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
+import io.matriarch.etcd.admin.EtcdAdmin;
+import io.matriarch.etcd.decider.DeciderKeys;
+import io.matriarch.etcd.lease.ClusterLocation;
+import io.matriarch.etcd.lease.LeaderKeys;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.etcdadmin.EtcdMembership.Member;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.Parallel;
 import io.matriarch.orchestrator.survey.PrepareStep;
 import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.etcd.decider.DeciderKeys;
-import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.etcd.lease.ClusterLocation;
-import io.matriarch.etcd.admin.EtcdAdmin;
-import io.matriarch.etcd.runtime.Sleeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

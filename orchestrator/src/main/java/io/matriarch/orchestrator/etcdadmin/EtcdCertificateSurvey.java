@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
-import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.etcd.admin.EtcdClientFiles;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates.Member;
+import io.matriarch.orchestrator.ssh.ShellSession.Connection;
+import io.matriarch.orchestrator.ssh.ShellSession.Outcome;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostKeyTrust;
+import io.matriarch.orchestrator.survey.HostScripts;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.Installation;
 import io.matriarch.orchestrator.survey.Logins;
 import io.matriarch.orchestrator.survey.Parallel;
-import io.matriarch.orchestrator.survey.HostScripts;
 import io.matriarch.orchestrator.survey.Topology;
-import io.matriarch.etcd.admin.EtcdClientFiles;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.orchestrator.ssh.ShellSession.Connection;
-import io.matriarch.orchestrator.ssh.ShellSession.Outcome;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;

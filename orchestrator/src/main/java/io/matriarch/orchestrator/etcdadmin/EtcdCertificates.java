@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
+import io.matriarch.etcd.admin.EtcdClientFiles;
+import io.matriarch.etcd.admin.LoginFiles;
 import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostFacts;
+import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.HostSteps;
 import io.matriarch.orchestrator.survey.PrepareStep;
 import io.matriarch.orchestrator.survey.SubjectNames;
-import io.matriarch.etcd.admin.EtcdClientFiles;
-import io.matriarch.etcd.admin.LoginFiles;
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.orchestrator.tls.CertificateAuthority;
 import io.matriarch.orchestrator.tls.IssuedCertificate;
 import io.matriarch.orchestrator.tls.Pem;
 import io.matriarch.orchestrator.tls.Subject;
+import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.HostNames;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -199,8 +198,8 @@ public record EtcdCertificates(Instant now, SecureRandom random) {
         names.add(member.host().name());
         if (hasNewName || !isCurrent(member.certificate(), authority)) {
             var issued = authority.issue(new Subject(MEMBER_NAME, List.copyOf(names)), now);
-            steps.add(
-                    new PrepareStep.WriteSecret(MEMBER_FILE, "etcd", "640", joined(issued.keyPem(), issued.certificatePem())));
+            steps.add(new PrepareStep.WriteSecret(
+                    MEMBER_FILE, "etcd", "640", joined(issued.keyPem(), issued.certificatePem())));
         }
         return steps;
     }

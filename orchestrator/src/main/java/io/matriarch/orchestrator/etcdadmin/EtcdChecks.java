@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
-import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.etcdadmin.EtcdStatus.Answering;
 import io.matriarch.orchestrator.etcdadmin.EtcdStatus.Cluster;
 import io.matriarch.orchestrator.etcdadmin.EtcdStatus.Unreachable;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,7 +98,8 @@ record EtcdChecks(List<EtcdStatus> statuses, List<String> retentions, long decla
                 Stream.concat(
                                 Stream.of(members(known.members()), alarms(known.alarms())),
                                 known.readError().stream()
-                                        .map(why -> HostFindings.error(ETCD, "access", "a read has failed: " + why, login)))
+                                        .map(why ->
+                                                HostFindings.error(ETCD, "access", "a read has failed: " + why, login)))
                         .toList();
         };
     }

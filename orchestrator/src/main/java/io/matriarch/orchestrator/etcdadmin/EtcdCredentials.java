@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSteps;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.etcd.runtime.Sleeper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,30 +1,26 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import com.google.common.hash.Hashing;
-import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.etcd.admin.ClusterLogin;
+import io.matriarch.etcd.admin.EtcdClientFiles;
+import io.matriarch.etcd.admin.LoginFiles;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates.Member;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.HostSteps;
 import io.matriarch.orchestrator.survey.PrepareStep;
 import io.matriarch.orchestrator.survey.Topology;
-import io.matriarch.etcd.admin.EtcdClientFiles;
-import io.matriarch.etcd.admin.ClusterLogin;
-import io.matriarch.etcd.admin.LoginFiles;
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.orchestrator.tls.CertificateAuthority;
 import io.matriarch.orchestrator.tls.Subject;
+import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,7 +108,8 @@ public record EtcdLogins(EtcdCertificates certificates, LoginFiles files) {
     /** patronictl's password derives from the CA's key, so that every run and every member arrive at the same one. */
     private static Secret password(CertificateAuthority authority) {
         var text = EtcdUsers.PATRONICTL + authority.keyPem().value();
-        return new Secret(Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString());
+        return new Secret(
+                Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString());
     }
 
     private EtcdAccess.Identity identity(String user, CertificateAuthority authority) {

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSpec;

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
-import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import io.matriarch.orchestrator.survey.HostFacts;
-import io.matriarch.orchestrator.survey.HostSpec;
-import io.matriarch.orchestrator.survey.HostSpec.EtcdPorts;
+import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.HostScripts;
+import io.matriarch.orchestrator.survey.HostSpec;
+import io.matriarch.orchestrator.survey.HostSpec.EtcdPorts;
 import io.matriarch.orchestrator.survey.PrepareStep;
 import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -112,13 +111,13 @@ public record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, S
         }
         var plan = configuration;
         if (!facts.has("etcd", "package")) {
-            plan = plan.and(
-                    HostPlan.of(new PrepareStep.InstallPackages(List.of("etcd-server", "etcd-client"), List.of("etcd.service"))));
+            plan = plan.and(HostPlan.of(
+                    new PrepareStep.InstallPackages(List.of("etcd-server", "etcd-client"), List.of("etcd.service"))));
         }
         var unit = facts.answer("checksum", UNIT_FILE);
         if (unit.orElse(RELEASED_UNIT).equals(RELEASED_UNIT)) {
-            plan = plan.and(
-                    HostPlan.of(new PrepareStep.WriteFile(new RootFile(UNIT_FILE, "644", HostScripts.ETCD_UNIT), unit.isEmpty())));
+            plan = plan.and(HostPlan.of(
+                    new PrepareStep.WriteFile(new RootFile(UNIT_FILE, "644", HostScripts.ETCD_UNIT), unit.isEmpty())));
         }
         return plan;
     }
@@ -163,7 +162,8 @@ public record EtcdPlanner(List<HostSpec> members, List<SurveyedHost> surveyed, S
 
     /** Whether this step configures a new member with TLS. */
     public static boolean enablesTls(PrepareStep step) {
-        return step instanceof PrepareStep.WriteFile(var file, var _) && file.text().contains(EtcdCertificates.SETTINGS);
+        return step instanceof PrepareStep.WriteFile(var file, var _)
+                && file.text().contains(EtcdCertificates.SETTINGS);
     }
 
     private static String listening(String url, boolean encrypted) {

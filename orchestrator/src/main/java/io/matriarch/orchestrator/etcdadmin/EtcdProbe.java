@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.admin.EtcdAdmin;
 import io.matriarch.orchestrator.etcdadmin.EtcdStatus.Cluster;
 import io.matriarch.orchestrator.survey.HttpCall;
 import io.matriarch.orchestrator.survey.SubjectNames;
-import io.matriarch.etcd.admin.EtcdAdmin;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.etcd.EtcdUrls;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

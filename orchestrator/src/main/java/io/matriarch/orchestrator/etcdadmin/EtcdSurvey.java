@@ -1,21 +1,20 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
-import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.admin.LoginFiles;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.survey.CertificateChecks;
 import io.matriarch.orchestrator.survey.CertificateChecks.Named;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.Installation;
 import io.matriarch.orchestrator.survey.Parallel;
 import io.matriarch.orchestrator.survey.ProgramVersions;
 import io.matriarch.orchestrator.survey.SurveyedHost;
 import io.matriarch.orchestrator.survey.Topology;
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.etcd.admin.LoginFiles;
+import io.matriarch.orchestrator.tls.Pem;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.orchestrator.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import io.matriarch.orchestrator.config.MatriarchConfig;
+import io.matriarch.orchestrator.tls.Pem;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.orchestrator.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.etcd.admin.ClusterLogin;
 import io.matriarch.etcd.admin.LoginFiles;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

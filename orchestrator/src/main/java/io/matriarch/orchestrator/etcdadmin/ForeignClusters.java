@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.HostFindings;
-import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.etcd.admin.ClusterLogin;
 import io.matriarch.etcd.admin.EtcdAdmin;
 import io.matriarch.etcd.admin.LoginFiles;
+import io.matriarch.etcd.lease.LeaderKeys;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostFindings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import io.matriarch.core.host.FleetHost;
+import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.orchestrator.survey.Parallel;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.HostAliases;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.host.FleetHost;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.host.EtcdVoters;
 import io.matriarch.orchestrator.survey.Parallel;
-import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

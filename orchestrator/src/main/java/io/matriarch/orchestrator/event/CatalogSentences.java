@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.event;
 
-
+import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
 import io.matriarch.protocol.event.CatalogEvents.CatalogRepaired;
 import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

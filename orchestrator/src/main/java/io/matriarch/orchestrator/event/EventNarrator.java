@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.event;
 
-
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.TaskKind;
 import java.util.Map;
 import java.util.TreeMap;
 

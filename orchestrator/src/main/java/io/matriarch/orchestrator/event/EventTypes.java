@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.event;
 
-
 import io.matriarch.persistence.evolution.Manifest;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.protocol.event.ClusterEvent;

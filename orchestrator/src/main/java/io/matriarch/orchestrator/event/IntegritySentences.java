@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.event;
 
-
-import io.matriarch.protocol.event.JobEvents.BranchOpened;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
+import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.event.JobEvents.PageDamageChanged;
 import io.matriarch.protocol.event.TaskEvents.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.job.JobResult;
-import io.matriarch.core.text.Amounts;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.event;
 
-
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;

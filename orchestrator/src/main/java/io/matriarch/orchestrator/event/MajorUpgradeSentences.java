@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.event;
 
-
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import java.util.List;

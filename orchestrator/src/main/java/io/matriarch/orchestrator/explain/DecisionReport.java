@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.explain;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.core.text.Amounts;
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
@@ -12,9 +11,9 @@ import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
-import io.matriarch.orchestrator.event.EventSentences;
-import io.matriarch.core.text.Amounts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +74,8 @@ public record DecisionReport(
         return of(Optional.of(step), ruling, step.event().at(), step.inputs().map(DecisionInputs::observed));
     }
 
-    public static DecisionReport of(Optional<IncidentStep> step, PolicyOutcome ruling, Instant at, Optional<Observed> observed) {
+    public static DecisionReport of(
+            Optional<IncidentStep> step, PolicyOutcome ruling, Instant at, Optional<Observed> observed) {
         return new DecisionReport(
                 step.map(IncidentStep::sequence),
                 at,
@@ -133,7 +133,8 @@ public record DecisionReport(
                 verdict.received().map(Lsn::toString),
                 verdict.timeline().map(Timeline::value),
                 verdict.lagBytes(),
-                observed.flatMap(seen -> reportedAt(verdict.instance(), seen)).map(then -> JsonValues.seconds(then, at)));
+                observed.flatMap(seen -> reportedAt(verdict.instance(), seen))
+                        .map(then -> JsonValues.seconds(then, at)));
     }
 
     /** The policy's verdicts say why an instance is eligible, not why another was preferred. */

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.explain;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Is;
-
 
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.wal.Destruction;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
 import java.util.Locale;
 

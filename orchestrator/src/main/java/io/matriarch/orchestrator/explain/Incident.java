@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.explain;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.List;

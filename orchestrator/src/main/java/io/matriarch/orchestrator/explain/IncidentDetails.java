@@ -1,8 +1,9 @@
 package io.matriarch.orchestrator.explain;
 
-
+import io.matriarch.core.text.Amounts;
+import io.matriarch.orchestrator.event.EventNarrator;
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.persistence.serialization.EventManifests;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
@@ -10,16 +11,14 @@ import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.evidence.Evidence;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.orchestrator.event.EventNarrator;
-import io.matriarch.orchestrator.event.EventSentences;
-import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,25 +1,24 @@
 package io.matriarch.orchestrator.explain;
 
-
+import io.matriarch.core.recovery.TimelineLog;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.persistence.audit.EventLog;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchEnded;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.Rebuild;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.SettledDecisions;
-import io.matriarch.core.recovery.TimelineLog;
-import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.wal.Rebuild;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -70,7 +69,8 @@ public final class IncidentLog {
     public void add(EventLog.Entry entry) {
         var event = entry.event();
         sequence = entry.sequence();
-        var step = new IncidentStep(sequence, event, toImport > 0 ? importedFrom : Optional.empty(), entry.attribution());
+        var step =
+                new IncidentStep(sequence, event, toImport > 0 ? importedFrom : Optional.empty(), entry.attribution());
         toImport = Math.max(0, toImport - 1);
         if (event instanceof AgentDecisionsImported imported) {
             importedFrom = Optional.of(imported.decider());

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.explain;
 
-
+import io.matriarch.core.text.Amounts;
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
+import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PossibleLoss;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.wal.Rebuild;
 import io.matriarch.protocol.wal.WalPosition;
-import io.matriarch.orchestrator.event.EventSentences;
-import io.matriarch.core.text.Amounts;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;

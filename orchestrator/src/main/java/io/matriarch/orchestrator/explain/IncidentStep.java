@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.PolicyDecision;

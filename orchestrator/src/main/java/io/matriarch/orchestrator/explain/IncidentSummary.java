@@ -1,25 +1,24 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
-import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.TaskKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

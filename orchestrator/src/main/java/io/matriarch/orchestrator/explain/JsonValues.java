@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;

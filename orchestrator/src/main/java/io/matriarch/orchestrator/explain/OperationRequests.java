@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.core.cluster.RunningOperations;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleTriggered;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

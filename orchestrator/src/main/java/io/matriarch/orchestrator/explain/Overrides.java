@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.explain;
 
-
-import io.matriarch.core.observation.Timings;
 import io.matriarch.core.failover.FailoverDelay;
-import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.NamedSetting;

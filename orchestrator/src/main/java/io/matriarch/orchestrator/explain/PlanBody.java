@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.explain;
-import io.matriarch.protocol.value.OneOf;
+
 import io.matriarch.core.decision.Harm;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.ClusterName;
-
-
 import io.matriarch.core.decision.Plan;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
 import java.util.List;
 import java.util.Locale;

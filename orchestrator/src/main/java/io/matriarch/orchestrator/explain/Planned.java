@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-
 import java.util.List;
 import java.util.Optional;
 

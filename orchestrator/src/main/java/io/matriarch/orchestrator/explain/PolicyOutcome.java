@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
@@ -13,6 +11,7 @@ import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
 import java.util.List;
 import java.util.Optional;
 
@@ -95,7 +94,8 @@ public record PolicyOutcome(
                 Optional.empty());
     }
 
-    static PolicyOutcome plain(Action action, String reason, List<Evidence> evidence, List<CandidateVerdict> candidates) {
+    static PolicyOutcome plain(
+            Action action, String reason, List<Evidence> evidence, List<CandidateVerdict> candidates) {
         return new PolicyOutcome(
                 action,
                 Optional.empty(),

@@ -1,24 +1,23 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.core.cluster.AgentReactions;
 import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.failover.Assessment;
+import io.matriarch.core.failover.DetachedStandbys;
 import io.matriarch.core.failover.FailoverDecision;
 import io.matriarch.core.failover.FailoverPolicy;
-import io.matriarch.core.observation.Observations;
-import io.matriarch.core.failover.DetachedStandbys;
 import io.matriarch.core.failover.RecordedInputs;
+import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.RecordedObservations;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 
@@ -50,7 +49,8 @@ public final class PolicyRun {
             case Decision.Accepted accepted ->
                 PolicyOutcome.of(accepted.events().getLast()).orElseThrow();
             case Decision.Refused(var refusal) ->
-                PolicyOutcome.blocked(PolicyOutcome.Action.REFUSE, refusal.code(), refusal.sentence(), List.of(), List.of());
+                PolicyOutcome.blocked(
+                        PolicyOutcome.Action.REFUSE, refusal.code(), refusal.sentence(), List.of(), List.of());
         };
     }
 
@@ -60,13 +60,16 @@ public final class PolicyRun {
         }
         return switch (FailoverPolicy.assess(state, seen, now)) {
             case Assessment.Nothing _ ->
-                PolicyOutcome.plain(PolicyOutcome.Action.NONE, "the primary does not count as failed", List.of(), List.of());
-            case Assessment.Wait a -> PolicyOutcome.blocked(PolicyOutcome.Action.WAIT, a.code(), a.reason(), a.evidence(), List.of());
+                PolicyOutcome.plain(
+                        PolicyOutcome.Action.NONE, "the primary does not count as failed", List.of(), List.of());
+            case Assessment.Wait a ->
+                PolicyOutcome.blocked(PolicyOutcome.Action.WAIT, a.code(), a.reason(), a.evidence(), List.of());
             case Assessment.Refuse a ->
                 PolicyOutcome.blocked(PolicyOutcome.Action.REFUSE, a.code(), a.reason(), a.evidence(), a.candidates());
             case Assessment.RestartLeader a ->
                 PolicyOutcome.plain(PolicyOutcome.Action.RESTART, a.reason(), a.evidence(), a.candidates());
-            case Assessment.Detach a -> PolicyOutcome.plain(PolicyOutcome.Action.DETACH, a.reason(), a.evidence(), List.of());
+            case Assessment.Detach a ->
+                PolicyOutcome.plain(PolicyOutcome.Action.DETACH, a.reason(), a.evidence(), List.of());
             case Assessment.Promote a ->
                 PolicyOutcome.of(new FailoverDecision(state, seen, now).automatic(IDS.next(), a))
                         .orElseThrow();
@@ -81,7 +84,8 @@ public final class PolicyRun {
                 return PolicyOutcome.of(event).orElseThrow();
             }
             if (event instanceof RevocationAbandoned aborted) {
-                return PolicyOutcome.blocked(PolicyOutcome.Action.REFUSE, "too-few-pledges", aborted.reason(), List.of(), List.of());
+                return PolicyOutcome.blocked(
+                        PolicyOutcome.Action.REFUSE, "too-few-pledges", aborted.reason(), List.of(), List.of());
             }
         }
         var detached = new DetachedStandbys(state, change.from(), seen, change.epoch());

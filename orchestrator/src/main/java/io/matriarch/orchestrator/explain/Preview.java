@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.explain;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.core.cluster.ClusterDecider;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.Plan;
-import io.matriarch.core.plan.Planner;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.RecordedObservations;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.core.plan.Planner;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.List;
@@ -50,7 +49,8 @@ public record Preview(
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() -> ClusterDecider.decide(state, command, seen, live.at(), PolicyRun.IDS));
         var plan = decision instanceof Decision.Accepted accepted
-                ? Optional.of(Planner.of(ClusterDecider.RULES, view.contextWithBackups(now), command, accepted.events()))
+                ? Optional.of(
+                        Planner.of(ClusterDecider.RULES, view.contextWithBackups(now), command, accepted.events()))
                 : Optional.<Plan>empty();
         var ruling = ruling(state, live, decision);
         return new Preview(

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.explain;
 
-
+import io.matriarch.orchestrator.event.SiteTransition;
 import io.matriarch.orchestrator.explain.IncidentEvents.Kind;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
@@ -10,10 +9,10 @@ import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchEnded;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch.Phase;
-import io.matriarch.orchestrator.event.SiteTransition;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.SitePair;
 import java.util.Optional;
 
 /** One cluster's part in a planned switch of sites, its forced promotion, or its fencing after that of the other site. */

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.explain;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.ClusterName;
-
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.protocol.spec.Units;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.explain;
-import io.matriarch.protocol.value.OneOf;
 
-
-import io.matriarch.core.observation.Timings;
 import io.matriarch.core.failover.FailoverDelay;
-import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.value.Schema;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +45,8 @@ public record WhatIf(
 
     static WhatIf of(IncidentEvents events, Overrides overrides) {
         var reruns = events.steps().stream()
-                .flatMap(step -> PolicyOutcome.of(step.event()).map(recorded -> rerun(step, recorded, overrides)).stream())
+                .flatMap(step ->
+                        PolicyOutcome.of(step.event()).map(recorded -> rerun(step, recorded, overrides)).stream())
                 .toList();
         if (reruns.isEmpty()) {
             return new WhatIf(

@@ -1,8 +1,6 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.core.failover.RecordedInputs;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -11,6 +9,7 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.ZonePolicy;
+import io.matriarch.protocol.state.Zones;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

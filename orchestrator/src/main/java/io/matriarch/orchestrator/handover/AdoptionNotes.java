@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.handover;
 
-
 import io.matriarch.orchestrator.handover.HostSurvey.Patroni;
-import io.matriarch.protocol.member.MemberNames;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.MemberNames;
+import io.matriarch.protocol.postgres.SslMode;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.SslMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.handover;
 
-
 import io.matriarch.orchestrator.handover.HostSurvey.Patroni;
+import io.matriarch.orchestrator.secret.SystemPasswords;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.postgres.SslMode;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.SslMode;
-import io.matriarch.protocol.postgres.UpstreamSpec;
-import io.matriarch.orchestrator.secret.SystemPasswords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +103,8 @@ final class AdoptionObstacles {
         refuseIf(
                 !leader.server()
                         .user()
-                        .equals(Optional.of(settings.databaseSettings().replicationRole().value())),
+                        .equals(Optional.of(
+                                settings.databaseSettings().replicationRole().value())),
                 "a standby cluster cannot create a role: it must stream as pg_replication_username, which must not be a superuser");
     }
 

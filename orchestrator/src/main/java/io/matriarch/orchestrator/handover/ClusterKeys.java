@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.handover;
 
-
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdReply;
+import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.client.EtcdTransaction.Operation;
 import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.handover;
 
-
 import io.matriarch.orchestrator.handover.HostSurvey.Patroni;
+import io.matriarch.orchestrator.secret.SystemPasswords;
 import io.matriarch.persistence.secret.SecretNames;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.postgres.SslMode;
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.SslMode;
-import io.matriarch.orchestrator.secret.SystemPasswords;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.handover;
 
-
 import java.util.List;
 
 /** Why a check or a step of a handover has failed. It is an expected result, so it has no stack trace. */

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.handover;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
 import java.util.List;
 

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.handover;
 
-
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

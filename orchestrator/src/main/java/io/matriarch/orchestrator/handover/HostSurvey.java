@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.handover;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.postgres.SslMode;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

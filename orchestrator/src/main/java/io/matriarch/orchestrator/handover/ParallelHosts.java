@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.handover;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

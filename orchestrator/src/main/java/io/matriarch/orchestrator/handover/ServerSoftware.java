@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.handover;
 
-
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.host.SoftwareQuery;
+import io.matriarch.protocol.id.InstanceId;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,8 +54,9 @@ public record ServerSoftware(InstanceId instance, boolean isPrimary, Software so
                     .filter(ServerSoftware::isPrimary)
                     .findFirst()
                     .orElse(members.getFirst());
-            var own =
-                    member.equals(primary) ? member.software.differencesFromItsData() : member.software.differencesFrom(primary.software);
+            var own = member.equals(primary)
+                    ? member.software.differencesFromItsData()
+                    : member.software.differencesFrom(primary.software);
             own.forEach(what -> found.add(member.instance + " " + what));
             member.gap.ifPresent(why -> found.add(
                     "the collations and libraries of %s were not all compared: %s".formatted(member.instance, why)));

@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.handover;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.handover.HostSurvey.Patroni;
-import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
-import io.matriarch.orchestrator.defaults.ChangedDefaults;
-import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.handover.AdoptedNames;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.FixedParameters;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.postgres.FixedParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.handover;
 
-
-import io.matriarch.orchestrator.handover.HostSurvey.Patroni;
-import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.lease.LeaderKeys;
+import io.matriarch.orchestrator.handover.HostSurvey.Patroni;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -168,7 +167,8 @@ public final class SurveyingPlanner implements HandoverPlanner {
                 .flatMap(HostSurvey.Carried::restPassword)
                 .ifPresent(password -> secrets.put(SecretNames.REST_API, password));
         secrets.putAll(declared);
-        secrets.putAll(survey.passwords(settings.databaseSettings().replicationRole().value()));
+        secrets.putAll(
+                survey.passwords(settings.databaseSettings().replicationRole().value()));
         return secrets;
     }
 

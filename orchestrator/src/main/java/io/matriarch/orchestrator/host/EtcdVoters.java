@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.host;
 
-
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.host;
 
-
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.host.FleetHost;
+import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.operation.AffectedClusters;
 import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Permissions;
 import io.matriarch.orchestrator.route.Rejection;
-import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.orchestrator.wire.HostsBody;
+import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.HostNames;
-import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.host;
 
-
 import java.util.concurrent.Semaphore;
 
 /**

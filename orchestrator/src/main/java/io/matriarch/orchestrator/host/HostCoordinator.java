@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.host;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.core.host.MaintenanceWaves;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -148,7 +147,8 @@ public final class HostCoordinator implements AutoCloseable {
             case HostPrograms.Result.Done() -> Optional.of(host.advance());
             case HostPrograms.Result.Failed(var why) ->
                 Optional.of(new HostRequest.Fail(work.order().operation(), work.phase(), why));
-            case HostPrograms.Result.Unknown(var why) -> MaintenanceWaves.heldUp(host, why).filter(_ -> action == command);
+            case HostPrograms.Result.Unknown(var why) ->
+                MaintenanceWaves.heldUp(host, why).filter(_ -> action == command);
             case HostPrograms.Result.Running() -> Optional.empty();
         };
     }

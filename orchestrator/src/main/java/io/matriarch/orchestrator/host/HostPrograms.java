@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.host;
 
-
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.protocol.id.OperationId;
 import java.util.List;

@@ -1,39 +1,38 @@
 package io.matriarch.orchestrator.host;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.decision.Plan;
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.core.host.MaintenanceWaves;
-import io.matriarch.core.decision.Plan;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.operation.Placements;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.request.HostRequests;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.HostRequests;
 import io.matriarch.orchestrator.wire.HostsBody;
 import io.matriarch.protocol.access.ApiRole;
-import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.host.HostJob;
+import io.matriarch.protocol.host.HostOrder;
+import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.wal.Destruction;
-import io.matriarch.protocol.host.HostJob;
-import io.matriarch.protocol.host.HostOrder;
-import io.matriarch.protocol.host.HostRequest;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.wal.Destruction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,11 @@ import java.util.stream.Stream;
 
 /** Lists, drains, maintains and replaces hosts. A command only queues the work in the hosts' clusters. */
 public record HostResource(
-        ClusterGateway gateway, Optional<HostAccess> access, Placements placements, AsyncJournal journal, IdGenerator ids) {
+        ClusterGateway gateway,
+        Optional<HostAccess> access,
+        Placements placements,
+        AsyncJournal journal,
+        IdGenerator ids) {
 
     private static final int CHECKS_AT_ONCE = 64;
     private static final Fault REFUSED = new Fault(409, "not-ready", "Command refused");
@@ -99,7 +102,9 @@ public record HostResource(
                     var etcds = access.map(hosts -> hosts.etcds().of(states)).orElse(List.of());
                     return Responses.json(
                             200,
-                            work.apply(call.checkParameters(), new Fleet(call.caller(), states, FleetHost.of(states), etcds)));
+                            work.apply(
+                                    call.checkParameters(),
+                                    new Fleet(call.caller(), states, FleetHost.of(states), etcds)));
                 }));
     }
 

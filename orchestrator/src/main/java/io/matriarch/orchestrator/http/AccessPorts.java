@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import io.matriarch.persistence.audit.AuditLog;
 import io.matriarch.persistence.audit.JdbcAuditLog;
 import io.matriarch.persistence.token.JdbcTokenStore;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import io.matriarch.orchestrator.tls.CertificateAuthority;
 import io.matriarch.orchestrator.tls.TlsEndpoint;
 import java.util.Optional;
@@ -11,5 +10,4 @@ import java.util.Optional;
  * @param authority the CA that it exports
  * @param endpoint absent for plain HTTP
  */
-public record ApiTls(Optional<CertificateAuthority> authority, Optional<TlsEndpoint> endpoint) {
-}
+public record ApiTls(Optional<CertificateAuthority> authority, Optional<TlsEndpoint> endpoint) {}

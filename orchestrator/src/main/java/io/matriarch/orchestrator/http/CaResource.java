@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.CaBody;
 import java.util.List;

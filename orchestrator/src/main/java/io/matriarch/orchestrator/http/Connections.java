@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.NotUsed;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
@@ -27,13 +26,13 @@ import akka.stream.javadsl.TLS;
 import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.orchestrator.access.PendingConnections;
 import io.matriarch.orchestrator.access.Quota;
 import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

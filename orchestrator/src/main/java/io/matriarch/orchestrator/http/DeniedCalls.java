@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.http.javadsl.model.HttpRequest;
 import io.matriarch.orchestrator.access.FailedLogins;
 import io.matriarch.orchestrator.access.TokenText;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.util.ByteString;
 
 /** Measures the request line and headers of a connection's first request, which is the only one that needs no valid token. */
@@ -12,7 +11,9 @@ final class FirstRequestHeaders {
 
     /** Takes the next bytes of the connection. Once false, it stays so. */
     boolean isWithinLimit(ByteString bytes) {
-        for (var next = bytes.iterator(); !complete && length <= Limits.FIRST_HEADERS_BYTES && next.hasNext(); length++) {
+        for (var next = bytes.iterator();
+                !complete && length <= Limits.FIRST_HEADERS_BYTES && next.hasNext();
+                length++) {
             var value = next.getByte();
             complete = atLineStart && value == '\n';
             atLineStart = value == '\n' || (atLineStart && value == '\r');

@@ -1,47 +1,46 @@
 package io.matriarch.orchestrator.http;
 
-import io.matriarch.orchestrator.journal.DetailResource;
-import io.matriarch.orchestrator.metrics.Metrics;
-
-import io.matriarch.orchestrator.apply.ApplyPorts;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.etcd.runtime.RandomIds;
+import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.access.TokenVerifier;
+import io.matriarch.orchestrator.apply.ApplyPorts;
+import io.matriarch.orchestrator.apply.ApplyResource;
+import io.matriarch.orchestrator.apply.DeclaredSecrets;
+import io.matriarch.orchestrator.apply.HandoverResource;
 import io.matriarch.orchestrator.backup.RestorePlanning;
 import io.matriarch.orchestrator.backup.RestoreResource;
 import io.matriarch.orchestrator.backup.StanzaTakeoverResource;
-import io.matriarch.orchestrator.journal.IncidentLogs;
-import io.matriarch.orchestrator.journal.IncidentResource;
-import io.matriarch.orchestrator.operation.RiskResource;
-import io.matriarch.orchestrator.apply.HandoverResource;
 import io.matriarch.orchestrator.host.HostResource;
-import io.matriarch.orchestrator.apply.ApplyResource;
-import io.matriarch.orchestrator.apply.DeclaredSecrets;
 import io.matriarch.orchestrator.job.JobResource;
-import io.matriarch.orchestrator.journal.ReplayResource;
+import io.matriarch.orchestrator.journal.DetailResource;
 import io.matriarch.orchestrator.journal.EventResource;
 import io.matriarch.orchestrator.journal.EventStream;
+import io.matriarch.orchestrator.journal.IncidentLogs;
+import io.matriarch.orchestrator.journal.IncidentResource;
 import io.matriarch.orchestrator.journal.JournalResource;
+import io.matriarch.orchestrator.journal.ReplayResource;
+import io.matriarch.orchestrator.metrics.Metrics;
 import io.matriarch.orchestrator.operation.ClusterResource;
 import io.matriarch.orchestrator.operation.CommandResource;
+import io.matriarch.orchestrator.operation.MaintenanceResource;
 import io.matriarch.orchestrator.operation.OperationResource;
 import io.matriarch.orchestrator.operation.Placements;
 import io.matriarch.orchestrator.operation.ReconnectResource;
-import io.matriarch.orchestrator.operation.MaintenanceResource;
+import io.matriarch.orchestrator.operation.RiskResource;
 import io.matriarch.orchestrator.operation.RotateResource;
 import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.site.SiteResource;
 import io.matriarch.orchestrator.upgrade.MajorUpgradeResource;
 import io.matriarch.persistence.backup.BackupFile;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.etcd.runtime.RandomIds;
-import io.matriarch.etcd.runtime.SecureRandoms;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.HostAliases;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -95,7 +94,12 @@ public final class HttpApi implements AutoCloseable {
         var secrets = new DeclaredSecrets(ports.secrets(), journal, SecureRandoms.system());
         var placements = new Placements(ports.gateway(), journal, new HostAliases(InetAddress::getAllByName));
         var apply = new ApplyPorts(
-                ports.gateway(), ports.etcd(), ports.etcdChanges(), ports.handovers(), ports.repositories(), ports.clock());
+                ports.gateway(),
+                ports.etcd(),
+                ports.etcdChanges(),
+                ports.handovers(),
+                ports.repositories(),
+                ports.clock());
         var routes = new ArrayList<Route>();
         routes.addAll(new ProbeResource(ports.ready()).routes());
         routes.addAll(metrics.routes());

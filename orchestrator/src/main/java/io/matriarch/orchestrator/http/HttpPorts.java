@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.http;
 
-
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.orchestrator.backup.RepositoryHosts;
 import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.etcd.EtcdChanges;
-import io.matriarch.orchestrator.host.HostAccess;
 import io.matriarch.orchestrator.handover.HandoverPlanner;
-import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.orchestrator.host.HostAccess;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.journal.IdempotencyKeys;
 import io.matriarch.persistence.projection.EventFeed;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.orchestrator.backup.RepositoryHosts;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -35,5 +34,4 @@ public record HttpPorts(
         HandoverPlanner handovers,
         Optional<RepositoryHosts> repositories,
         Optional<EtcdChanges> etcdChanges,
-        Optional<HostAccess> hosts) {
-}
+        Optional<HostAccess> hosts) {}

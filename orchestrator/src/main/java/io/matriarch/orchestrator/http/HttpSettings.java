@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.http;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Require;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

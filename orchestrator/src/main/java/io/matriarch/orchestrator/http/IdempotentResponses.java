@@ -1,29 +1,25 @@
 package io.matriarch.orchestrator.http;
 
-
-import com.google.common.hash.Hashing;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpResponse;
+import com.google.common.hash.Hashing;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.access.TokenText;
-import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.persistence.journal.IdempotencyKeys;
 import io.matriarch.persistence.journal.IdempotencyKeys.Attempt;
 import io.matriarch.persistence.journal.IdempotencyKeys.Claim;
 import io.matriarch.persistence.journal.IdempotencyKeys.Response;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.protocol.id.IdGenerator;
-import io.matriarch.etcd.runtime.Pause;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

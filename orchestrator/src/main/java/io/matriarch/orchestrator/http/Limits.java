@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import java.time.Duration;
 
 /** The limits of one server, as docs/access.md states them. Those on a body are in its {@code Route}. */

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.event.LoggingAdapter;
 import akka.http.ParsingErrorHandler;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.scaladsl.model.ErrorInfo;
 import akka.http.scaladsl.model.StatusCode;
 import akka.http.scaladsl.settings.ServerSettings;
-import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Fault;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.wire.SafeText;
 import java.util.List;
 

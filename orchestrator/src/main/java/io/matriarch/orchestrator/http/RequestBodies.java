@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.Done;
 import akka.http.javadsl.model.HttpRequest;
 import akka.stream.Materializer;

@@ -1,24 +1,23 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.Connection;
 import akka.http.javadsl.model.headers.TimeoutAccess;
 import akka.stream.Materializer;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.orchestrator.access.FailedLogins;
 import io.matriarch.orchestrator.access.TokenText;
-import io.matriarch.orchestrator.sharding.ClusterUnavailableException;
-import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Login;
 import io.matriarch.orchestrator.route.Permissions;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
+import io.matriarch.orchestrator.sharding.ClusterUnavailableException;
 import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

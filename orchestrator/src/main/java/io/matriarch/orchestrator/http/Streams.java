@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;

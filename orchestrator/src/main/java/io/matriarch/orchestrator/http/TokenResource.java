@@ -1,9 +1,10 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.orchestrator.access.TokenText;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.request.RequestLimits;
+import io.matriarch.orchestrator.request.TokenRequest;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
@@ -12,13 +13,11 @@ import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Permissions;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.CallerBody;
-import io.matriarch.orchestrator.request.NoBody;
 import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.orchestrator.wire.TokenBody;
-import io.matriarch.orchestrator.request.TokenRequest;
-import io.matriarch.orchestrator.request.RequestLimits;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.persistence.token.TokenStore;
 import io.matriarch.protocol.access.ApiRole;
@@ -129,7 +128,11 @@ public final class TokenResource {
                 .filter(_ -> !tokenRequired);
         return CompletableFuture.runAsync(() -> store(token, by), blocking)
                 .thenApply(_ -> Responses.with(
-                        Responses.json(201, TokenBody.of(token, now).withToken(Optional.of(text.value())).withWarning(warning)),
+                        Responses.json(
+                                201,
+                                TokenBody.of(token, now)
+                                        .withToken(Optional.of(text.value()))
+                                        .withWarning(warning)),
                         "Cache-Control",
                         "no-store"));
     }

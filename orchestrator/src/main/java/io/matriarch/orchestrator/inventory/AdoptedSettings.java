@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-
 import io.matriarch.orchestrator.variable.Declarations;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.Findings;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.Value;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.MemberNames;
+import io.matriarch.protocol.postgres.SslMode;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.SslMode;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.inventory;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.wal.Destruction;
 import io.matriarch.protocol.wal.Destruction.Kind;
-import io.matriarch.protocol.state.SitePair;
-import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

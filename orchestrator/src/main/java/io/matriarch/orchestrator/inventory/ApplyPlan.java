@@ -1,10 +1,6 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.settings.ReplicationRole;
-import io.matriarch.orchestrator.settings.SystemPasswordReader;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.variable.InventoryError;
-
+import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.inventory.PlanStep.AddInstance;
 import io.matriarch.orchestrator.inventory.PlanStep.ChangeInstance;
 import io.matriarch.orchestrator.inventory.PlanStep.ChangeSettings;
@@ -12,26 +8,29 @@ import io.matriarch.orchestrator.inventory.PlanStep.Drop;
 import io.matriarch.orchestrator.inventory.PlanStep.KeepUndeclared;
 import io.matriarch.orchestrator.inventory.PlanStep.RegisterCluster;
 import io.matriarch.orchestrator.inventory.PlanStep.Unchanged;
-import io.matriarch.orchestrator.defaults.ChangedDefaults;
+import io.matriarch.orchestrator.settings.ReplicationRole;
+import io.matriarch.orchestrator.settings.SystemPasswordReader;
 import io.matriarch.orchestrator.variable.Declarations;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.IgnoredKeys;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.variable.InventoryKeys;
 import io.matriarch.orchestrator.yaml.YamlNode;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.DefaultParameters;
-import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.protocol.leadership.SynchronousReads;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.DefaultParameters;
+import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.ParameterChange;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -316,7 +315,9 @@ public record ApplyPlan(List<PlanStep> steps) {
                                                             ? "remove it first"
                                                             : "so correct DNS, set ansible_host to that address, or remove it first")));
             var occupant = instancesByAddress.get(declared.address());
-            if (occupant != null && !occupant.equals(declared.id()) && !present.equals(Optional.of(declared.address()))) {
+            if (occupant != null
+                    && !occupant.equals(declared.id())
+                    && !present.equals(Optional.of(declared.address()))) {
                 add(declared.id().value(), declared.address().value(), "this host already runs %s".formatted(occupant));
             }
         }

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.inventory;
 
+import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.settings.InstanceSettingsReader;
 import io.matriarch.orchestrator.settings.SettingsReader;
 import io.matriarch.orchestrator.settings.SystemPasswordReader;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-
-import io.matriarch.orchestrator.variable.HostLookup;
-import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.settings.TagReader;
 import io.matriarch.orchestrator.settings.UpstreamReader;
 import io.matriarch.orchestrator.settings.ZoneReader;
 import io.matriarch.orchestrator.variable.Declarations;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.Findings;
 import io.matriarch.orchestrator.variable.GroupGraph;
+import io.matriarch.orchestrator.variable.HostLookup;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.Identity;
 import io.matriarch.orchestrator.variable.InventoryKey;
@@ -27,11 +26,11 @@ import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.LdapAccount;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.LdapAccount;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,8 +80,8 @@ final class ClusterReader {
             UnsupportedKeys.check(host, reader);
             var sidecars = settings.read(host).settings().sidecars();
             identity.cluster()
-                    .ifPresent(cluster -> sidecars.virtualAddress()
-                            .ifPresent(declared -> virtualIps.add(cluster, host, declared)));
+                    .ifPresent(cluster ->
+                            sidecars.virtualAddress().ifPresent(declared -> virtualIps.add(cluster, host, declared)));
             identity.address().ifPresent(address -> {
                 refuseDuplicateAddress(host, address, addresses);
                 sidecars.listen()
@@ -169,7 +168,8 @@ final class ClusterReader {
                         + shared.parameters().size());
         var spec = new ClusterSpec(
                 cluster,
-                upstream.map(from -> shared.withInterior(shared.databaseSettings().from(from)))
+                upstream.map(from ->
+                                shared.withInterior(shared.databaseSettings().from(from)))
                         .orElse(shared),
                 instances);
         var passwords = new TreeMap<>(declared.passwords());
@@ -182,7 +182,8 @@ final class ClusterReader {
                         ownPasswords.orElseThrow(),
                         declared.backupSecrets(),
                         declared.baselines(),
-                        variables, Optional.empty()))
+                        variables,
+                        Optional.empty()))
                 .map(read -> withDefaults(read, primary.get(), members))
                 .map(read -> new RestLogin(reader).addTo(read, primary.get().host()))
                 .map(new AdoptedSettings(reader.findings(), primary.get().host())::addTo);

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-
 import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

@@ -2,9 +2,8 @@ package io.matriarch.orchestrator.inventory;
 
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.InventoryNotice;
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

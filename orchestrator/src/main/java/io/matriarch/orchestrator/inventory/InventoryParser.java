@@ -1,25 +1,24 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.variable.InventoryError;
-import io.matriarch.orchestrator.yaml.SecretSource;
-
+import io.matriarch.orchestrator.defaults.ClusterDefaults;
 import io.matriarch.orchestrator.inventory.InventoryReading.Accepted;
 import io.matriarch.orchestrator.inventory.InventoryReading.Refused;
-import io.matriarch.orchestrator.variable.HostLookup;
-import io.matriarch.orchestrator.defaults.ClusterDefaults;
 import io.matriarch.orchestrator.variable.Declarations;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.Findings;
 import io.matriarch.orchestrator.variable.GroupGraph;
 import io.matriarch.orchestrator.variable.GroupReader;
 import io.matriarch.orchestrator.variable.HostAddresses;
 import io.matriarch.orchestrator.variable.HostLineReader;
+import io.matriarch.orchestrator.variable.HostLookup;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.Identity;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.variable.KnownKeys;
 import io.matriarch.orchestrator.variable.ReadingBudget;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
+import io.matriarch.orchestrator.yaml.SecretSource;
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.orchestrator.yaml.YamlReader;
 import io.matriarch.orchestrator.yaml.YamlReading;

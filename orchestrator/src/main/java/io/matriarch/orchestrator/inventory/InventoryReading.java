@@ -1,7 +1,6 @@
 package io.matriarch.orchestrator.inventory;
 
 import io.matriarch.orchestrator.variable.InventoryError;
-
 import java.util.List;
 
 /** The result of parsing an inventory: either all of it, or its errors. */

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.postgres.PendingDrop;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.postgres.PendingDrop;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +21,15 @@ public sealed interface PlanStep {
     /** Whether the step changes anything. */
     default boolean changes() {
         return switch (this) {
-            case RegisterCluster _, AddInstance _, ChangeSettings _, TakeDefault _, Drop _, Promote _, Restart _, ChangeInstance _, ChangeOwnSettings _ -> true;
+            case RegisterCluster _,
+                    AddInstance _,
+                    ChangeSettings _,
+                    TakeDefault _,
+                    Drop _,
+                    Promote _,
+                    Restart _,
+                    ChangeInstance _,
+                    ChangeOwnSettings _ -> true;
             case Drift _, KeepUndeclared _, Unchanged _ -> false;
         };
     }

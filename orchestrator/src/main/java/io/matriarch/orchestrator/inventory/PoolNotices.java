@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.InventoryNotice;
-
+import io.matriarch.core.service.PoolLimits;
 import io.matriarch.orchestrator.variable.Declarations;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.core.service.PoolLimits;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;

@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import io.matriarch.orchestrator.settings.PassedOptions;
 import io.matriarch.orchestrator.variable.InventoryKeys;
-import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.backup.BackupOptions;
 import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.postgres.DatabaseSpec;
 import io.matriarch.protocol.backup.DrillSpec;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.backup.Retention;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.DatabaseSpec;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,10 +80,14 @@ public record SettingDifference(String field, String present, String declared) {
         databases(present, declared, differences);
         services(present.sidecars(), declared.sidecars(), differences);
         backups(present.sidecars().backups(), declared.sidecars().backups(), differences);
-        if (!present.databaseSettings().privileges().equals(declared.databaseSettings().privileges())) {
+        if (!present.databaseSettings()
+                .privileges()
+                .equals(declared.databaseSettings().privileges())) {
             differences.add(new SettingDifference("pg_default_privileges", "declared", "declared"));
         }
-        if (!present.databaseSettings().access().equals(declared.databaseSettings().access())) {
+        if (!present.databaseSettings()
+                .access()
+                .equals(declared.databaseSettings().access())) {
             differences.add(new SettingDifference("pg_hba_rules", "declared", "declared"));
         }
         pooled(present.sidecars().pooler(), declared.sidecars().pooler(), differences);

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.inventory;
 
-
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.settings.UpstreamReader;
 import io.matriarch.orchestrator.variable.Declarations;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.Findings;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.postgres.SslMode;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.SslMode;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.state.SitePair;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,8 @@ public final class SitePairs {
                                     .declared(NamedSetting.UPSTREAM_SLOT)
                                     .isEmpty())
                     .flatMap(upstream -> UpstreamReader.owner(upstream, clusters))
-                    .filter(owner -> owner.settings().databaseSettings().upstream().isEmpty())
+                    .filter(owner ->
+                            owner.settings().databaseSettings().upstream().isEmpty())
                     .ifPresent(owner -> standbys.computeIfAbsent(owner.name(), _ -> new ArrayList<>())
                             .add(name));
         }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import io.matriarch.orchestrator.defaults.AsyncServices;
 import io.matriarch.orchestrator.variable.Findings;
 import io.matriarch.orchestrator.variable.HostVariables;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.inventory;
 
+import io.matriarch.orchestrator.variable.Declarations;
 import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.InventoryNotice;
-
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
-import io.matriarch.orchestrator.variable.Declarations;
 import io.matriarch.orchestrator.yaml.YamlNode;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.sidecar.PoolerSpec.Encryption;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolerSpec.Encryption;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

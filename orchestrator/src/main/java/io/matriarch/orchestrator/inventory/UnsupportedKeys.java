@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;

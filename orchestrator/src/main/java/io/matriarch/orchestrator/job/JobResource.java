@@ -1,15 +1,15 @@
 package io.matriarch.orchestrator.job;
 
-
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.job.DrillHistory;
 import io.matriarch.core.job.JobDecider;
-import io.matriarch.orchestrator.explain.TimeArguments;
 import io.matriarch.orchestrator.backup.RestorePlanning;
+import io.matriarch.orchestrator.explain.TimeArguments;
 import io.matriarch.orchestrator.operation.CommandResource;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.request.JobRequests;
+import io.matriarch.orchestrator.request.RequestLimits;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
@@ -17,18 +17,17 @@ import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.orchestrator.wire.BranchBody;
-import io.matriarch.orchestrator.request.JobRequests;
-import io.matriarch.orchestrator.request.RequestLimits;
+import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.job.RestoreQuery;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -178,8 +177,7 @@ public record JobResource(RestorePlanning planning) {
                 .filter(age -> age.matches("\\d+[a-z]+"))
                 .flatMap(age -> TimeArguments.parse(age, planning.clock().instant()))
                 .<RecoveryTarget>map(RecoveryTarget.Moment::new)
-                .orElseGet(() ->
-                        Bodies.checked("/at", Optional.of(text), time -> RecoveryTarget.parse("time", time)));
+                .orElseGet(() -> Bodies.checked("/at", Optional.of(text), time -> RecoveryTarget.parse("time", time)));
     }
 
     private CompletionStage<HttpResponse> allBranches(Call call) {
@@ -190,9 +188,9 @@ public record JobResource(RestorePlanning planning) {
                         200,
                         views.stream()
                                 .filter(view -> caller.mayAccess(view.state().name()))
-                                .flatMap(view ->
-                                        BranchBody.all(view.context(planning.clock().instant()))
-                                                .stream())
+                                .flatMap(view -> BranchBody.all(
+                                        view.context(planning.clock().instant()))
+                                        .stream())
                                 .toList()));
     }
 

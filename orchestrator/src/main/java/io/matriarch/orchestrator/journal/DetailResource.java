@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.journal;
 
-
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.orchestrator.cluster.ClusterGateway;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.event.EventNarrator;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.HistoryLineBody;
 import io.matriarch.orchestrator.wire.InstanceBody;
-import io.matriarch.orchestrator.event.EventNarrator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -47,8 +46,7 @@ public final class DetailResource {
     }
 
     private CompletionStage<HttpResponse> instances(Call call) {
-        return call.checkParameters().view(gateway)
-                .thenApply(view -> Responses.json(200, InstanceBody.all(view)));
+        return call.checkParameters().view(gateway).thenApply(view -> Responses.json(200, InstanceBody.all(view)));
     }
 
     private CompletionStage<HttpResponse> history(Call call) {

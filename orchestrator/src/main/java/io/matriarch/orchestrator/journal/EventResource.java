@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.journal;
 
-
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.orchestrator.event.EventTypes;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Period;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.EventsBody;
@@ -50,7 +49,8 @@ public final class EventResource {
         return List.of(
                 Route.get("/v1/clusters/{name}/events", this::events)
                         .withContract(Contract.of("List the events of a cluster.")
-                                .withDescription("With `Accept: text/event-stream`, this is the same as `/events/stream`.")
+                                .withDescription(
+                                        "With `Accept: text/event-stream`, this is the same as `/events/stream`.")
                                 .taking(Parameters.FROM, LIMIT, Parameters.SINCE, Parameters.UNTIL, TYPE)
                                 .returning(Reply.json(200, EventsBody.class, "The events, in journal order.")
                                         .orText("text/event-stream"))

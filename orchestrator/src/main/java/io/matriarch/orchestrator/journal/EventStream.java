@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.journal;
 
-
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;

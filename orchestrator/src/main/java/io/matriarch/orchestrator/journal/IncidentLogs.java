@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.journal;
 
-
 import io.matriarch.orchestrator.explain.IncidentLog;
 import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.protocol.id.ClusterName;

@@ -1,13 +1,11 @@
 package io.matriarch.orchestrator.journal;
 
-
 import akka.http.javadsl.model.HttpResponse;
 import io.matriarch.orchestrator.explain.Explanation;
 import io.matriarch.orchestrator.explain.Incident;
 import io.matriarch.orchestrator.explain.IncidentLog;
 import io.matriarch.orchestrator.explain.Overrides;
 import io.matriarch.orchestrator.explain.Sla;
-import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
@@ -16,6 +14,7 @@ import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Period;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.journal;
 
-
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpCharsets;
 import akka.http.javadsl.model.HttpResponse;

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.journal;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Parameter;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.StateBody;
 import io.matriarch.orchestrator.wire.VerificationBody;

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.metrics;
 
-
+import io.matriarch.orchestrator.event.SiteTransition;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
+import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.orchestrator.event.SiteTransition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,8 @@ public record JournalCounters(
         Optional<Duration> lastOutage,
         SiteTransition transition) {
 
-    public static final JournalCounters NONE = new JournalCounters(0, 0, 0, 0, 0, Optional.empty(), SiteTransition.NONE);
+    public static final JournalCounters NONE =
+            new JournalCounters(0, 0, 0, 0, 0, Optional.empty(), SiteTransition.NONE);
 
     private static final int BATCH = 1_000;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.metrics;
 
-
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.RunningOperations;
 import io.micrometer.core.instrument.MeterRegistry;

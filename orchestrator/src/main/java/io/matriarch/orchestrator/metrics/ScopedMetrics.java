@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.metrics;
 
-
 import io.matriarch.protocol.access.Caller;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.node;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Link;
-import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.drain.Reconnection;
 import java.util.Optional;
 
@@ -15,7 +14,8 @@ final class AgentQueries {
             new PendingAnswers<>(DriftReport.unknown("the leader's agent is unreachable"));
     private final PendingAnswers<Reconnection> reconnections =
             new PendingAnswers<>(Reconnection.unknown("its agent is unreachable"));
-    private final PendingAnswers<BackupCatalog> catalogs = new PendingAnswers<>(BackupCatalog.unknown("its agent is unreachable"));
+    private final PendingAnswers<BackupCatalog> catalogs =
+            new PendingAnswers<>(BackupCatalog.unknown("its agent is unreachable"));
 
     void send(NodeCommand.Query query, Link link) {
         link.send(

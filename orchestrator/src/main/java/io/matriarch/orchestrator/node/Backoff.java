@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.node;
 
-
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.node;
 
-
 import akka.actor.Cancellable;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.report.AgentReport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.node;
 
-
 import akka.actor.typed.ActorRef;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.job.RestoreQuery;
-import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.node;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,7 +46,8 @@ public sealed interface NodeEvent {
      *
      * @param toAgent sends to that agent, from any thread
      */
-    record Requested(InstanceId instance, FromAgent.Requested message, Consumer<ToAgent> toAgent) implements NodeEvent {}
+    record Requested(InstanceId instance, FromAgent.Requested message, Consumer<ToAgent> toAgent)
+            implements NodeEvent {}
 
     /** The agent's message about a major upgrade. */
     record Upgrade(InstanceId instance, UpgradeMessage message) implements NodeEvent {}

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.node;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.util.function.Consumer;
 

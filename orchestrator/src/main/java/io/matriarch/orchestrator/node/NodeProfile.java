@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.node;
 
-
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.state.PasswordRotation;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.PasswordRotation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -50,7 +49,18 @@ public record NodeProfile(
             ClusterSettings settings,
             List<Member> members,
             LeaseTimings lease) {
-        this(instance, address, settings, members, lease, Optional.empty(), false, false, Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                instance,
+                address,
+                settings,
+                members,
+                lease,
+                Optional.empty(),
+                false,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.node;
 
-
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -9,15 +8,15 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeConnector.Link;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -321,12 +320,12 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
             case FromAgent.Reported(var report) -> onReport(report);
             case FromAgent.Requested requested -> {
                 var self = getContext().getSelf();
-                parent.accept(new NodeEvent.Requested(instance(), requested, reply -> self.tell(new NodeCommand.Relay(reply))));
+                parent.accept(new NodeEvent.Requested(
+                        instance(), requested, reply -> self.tell(new NodeCommand.Relay(reply))));
             }
             case FromAgent.StaleEpoch(var offered, var accepted) ->
                 parent.accept(new NodeEvent.StaleEpoch(instance(), offered, accepted));
-            case FromAgent.AssignmentRequested() ->
-                orders.assignment().ifPresent(this::sendWhenAttached);
+            case FromAgent.AssignmentRequested() -> orders.assignment().ifPresent(this::sendWhenAttached);
             case FromAgent.Upgrade(var said) -> parent.accept(new NodeEvent.Upgrade(instance(), said));
             case FromAgent.DriftFound(var question, var drift) -> queries.answer(question, drift);
             case FromAgent.Reconnected(var question, var answer) -> queries.answer(question, answer);
@@ -505,8 +504,6 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
             return FIRST_REPORT;
         }
         var tolerance = timings().tolerance();
-        return orders.assignsPrimary()
-                ? tolerance.minusMillis(tolerance.toMillis() / 6)
-                : tolerance;
+        return orders.assignsPrimary() ? tolerance.minusMillis(tolerance.toMillis() / 6) : tolerance;
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.node;
 
-
 import akka.actor.typed.ActorRef;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.node;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Link;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
@@ -66,6 +65,8 @@ final class PendingOrders {
     }
 
     boolean assignsPrimary() {
-        return assignment.filter(message -> message.assignment() instanceof Assignment.Lead).isPresent();
+        return assignment
+                .filter(message -> message.assignment() instanceof Assignment.Lead)
+                .isPresent();
     }
 }

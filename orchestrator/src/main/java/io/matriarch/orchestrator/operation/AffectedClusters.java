@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.operation;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.route.Permissions;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.protocol.state.ClusterState;

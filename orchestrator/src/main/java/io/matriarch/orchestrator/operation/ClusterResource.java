@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.operation;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.orchestrator.wire.BackupBody;
 import io.matriarch.orchestrator.wire.ClusterBody;
@@ -72,18 +71,15 @@ public final class ClusterResource {
     }
 
     private CompletionStage<HttpResponse> show(Call call) {
-        return call.checkParameters().view(gateway)
-                .thenApply(view -> answer(call, view));
+        return call.checkParameters().view(gateway).thenApply(view -> answer(call, view));
     }
 
     private CompletionStage<HttpResponse> services(Call call) {
-        return call.checkParameters().view(gateway)
-                .thenApply(view -> Responses.json(200, ServiceBody.all(view)));
+        return call.checkParameters().view(gateway).thenApply(view -> Responses.json(200, ServiceBody.all(view)));
     }
 
     private CompletionStage<HttpResponse> backups(Call call) {
-        return call.checkParameters().view(gateway)
-                .thenApply(view -> Responses.json(200, BackupBody.all(view)));
+        return call.checkParameters().view(gateway).thenApply(view -> Responses.json(200, BackupBody.all(view)));
     }
 
     private static HttpResponse answer(Call call, ClusterView view) {

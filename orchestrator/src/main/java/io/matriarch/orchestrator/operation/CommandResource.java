@@ -1,34 +1,33 @@
 package io.matriarch.orchestrator.operation;
 
-
-import io.matriarch.orchestrator.explain.PlanBody;
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.explain.DestructionBody;
-import io.matriarch.orchestrator.route.Responses;
-import io.matriarch.orchestrator.route.Bodies;
-import io.matriarch.orchestrator.route.Call;
-import io.matriarch.orchestrator.route.Contract;
-import io.matriarch.orchestrator.route.Parameters;
-import io.matriarch.orchestrator.route.Rejection;
-import io.matriarch.orchestrator.route.Route;
+import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.request.AddInstanceRequest;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.BackupRequest;
 import io.matriarch.orchestrator.request.FailoverRequest;
 import io.matriarch.orchestrator.request.NoBody;
 import io.matriarch.orchestrator.request.PauseRequest;
 import io.matriarch.orchestrator.request.SwitchoverRequest;
+import io.matriarch.orchestrator.route.Bodies;
+import io.matriarch.orchestrator.route.Call;
+import io.matriarch.orchestrator.route.Contract;
+import io.matriarch.orchestrator.route.Parameters;
+import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.route.Route;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.host.HostRequest;
-import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.List;
@@ -60,7 +59,9 @@ public final class CommandResource {
                 operatorRoute("/v1/clusters/{name}/pause", execute(CommandResource::pause))
                         .withContract(
                                 Contract.command("Suspend automatic failover.").reading(PauseRequest.class, "{}")),
-                operatorRoute("/v1/clusters/{name}/resume", execute(call -> withoutBody(call, new ClusterCommand.Resume())))
+                operatorRoute(
+                                "/v1/clusters/{name}/resume",
+                                execute(call -> withoutBody(call, new ClusterCommand.Resume())))
                         .withContract(Contract.command("Resume automatic failover.")),
                 operatorRoute("/v1/clusters/{name}/backups", execute(CommandResource::backup))
                         .withContract(Contract.command("Take a backup of the primary.")
@@ -111,7 +112,6 @@ public final class CommandResource {
         };
     }
 
-
     /** @param without the plan to complete if the answer has none */
     public static CommandAnswer completed(CommandAnswer answer, Plan without, UnaryOperator<Plan> completed) {
         if (!(answer instanceof CommandAnswer.Accepted accepted)) {
@@ -149,8 +149,9 @@ public final class CommandResource {
     }
 
     private static ClusterCommand pause(Call call) {
-        return new ClusterCommand.Pause(
-                Bodies.read(call.checkParameters(), PauseRequest.class).handsOff().filter(on -> on));
+        return new ClusterCommand.Pause(Bodies.read(call.checkParameters(), PauseRequest.class)
+                .handsOff()
+                .filter(on -> on));
     }
 
     private static ClusterCommand switchover(Call call) {
@@ -225,7 +226,8 @@ public final class CommandResource {
     }
 
     private static ClusterCommand removeCluster(Call call) {
-        return withoutBody(call, new ClusterCommand.RemoveCluster(call.checkParameters().flag(Parameters.DELETE_DATA)));
+        return withoutBody(
+                call, new ClusterCommand.RemoveCluster(call.checkParameters().flag(Parameters.DELETE_DATA)));
     }
 
     private static ClusterCommand removeInstance(Call call) {

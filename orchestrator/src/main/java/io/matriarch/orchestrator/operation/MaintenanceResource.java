@@ -1,10 +1,12 @@
 package io.matriarch.orchestrator.operation;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.orchestrator.request.DueTimes;
+import io.matriarch.orchestrator.request.MinorUpgradeRequest;
+import io.matriarch.orchestrator.request.RestartRequest;
+import io.matriarch.orchestrator.request.ScheduledSwitchoverRequest;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
@@ -13,13 +15,10 @@ import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.DueTimes;
-import io.matriarch.orchestrator.request.MinorUpgradeRequest;
-import io.matriarch.orchestrator.request.RestartRequest;
-import io.matriarch.orchestrator.wire.ScheduleBody;
-import io.matriarch.orchestrator.request.ScheduledSwitchoverRequest;
 import io.matriarch.orchestrator.wire.SafeText;
+import io.matriarch.orchestrator.wire.ScheduleBody;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
@@ -100,8 +99,8 @@ public final class MaintenanceResource {
         }
         var pending = body.pending().orElse(false);
         var what = body.instance()
-                .<Maintenance>map(name ->
-                        Maintenance.Restart.of(Bodies.checked("/instance", name, InstanceId::parse), pending))
+                .<Maintenance>map(
+                        name -> Maintenance.Restart.of(Bodies.checked("/instance", name, InstanceId::parse), pending))
                 .orElseGet(() -> new Maintenance.RollingRestart(pending ? RestartScope.PENDING : RestartScope.ALL));
         return new ClusterCommand.Maintain(
                 what, body.at().map(this::due), body.dryRun().orElse(false));
@@ -139,7 +138,8 @@ public final class MaintenanceResource {
     }
 
     private CompletionStage<HttpResponse> ofCluster(Call call) {
-        return call.checkParameters().view(gateway)
+        return call.checkParameters()
+                .view(gateway)
                 .thenApply(view -> Responses.json(200, ScheduleBody.of(view.state())));
     }
 

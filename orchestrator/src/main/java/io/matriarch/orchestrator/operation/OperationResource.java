@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.operation;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.RunningOperations;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.explain.IncidentLog;
 import io.matriarch.orchestrator.journal.IncidentLogs;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.request.AbortRequest;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.AbortRequest;
 import io.matriarch.orchestrator.wire.OperationsBody;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;

@@ -1,31 +1,30 @@
 package io.matriarch.orchestrator.operation;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.RunningOperations;
 import io.matriarch.core.decision.Requested;
-import io.matriarch.orchestrator.route.Bodies;
+import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.route.AsyncJournal;
+import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Permissions;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.variable.HostLookup;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.backup.PitrSource;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.sidecar.HostLine;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.sidecar.HostLine;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.backup.PitrSource;
-import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -315,7 +314,11 @@ public final class Placements {
                 .map(host -> new Claim(cluster, Optional.empty(), Use.OTHER_SITE, host, Optional.empty()));
         return Stream.concat(
                 Stream.concat(instances.flatMap(instance -> claims(instance, settings)), otherSite),
-                settings.sidecars().virtualAddress().map(vip -> claim(cluster, Use.VIRTUAL_IP, vip.address())).stream());
+                settings
+                        .sidecars()
+                        .virtualAddress()
+                        .map(vip -> claim(cluster, Use.VIRTUAL_IP, vip.address()))
+                        .stream());
     }
 
     private static Stream<Claim> claims(InstanceSpec instance, ClusterSettings ofCluster) {

@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.operation;
 
-import io.matriarch.orchestrator.wire.ReconnectionBody;
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.BoundedRequests;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.wire.ReconnectionBody;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.List;

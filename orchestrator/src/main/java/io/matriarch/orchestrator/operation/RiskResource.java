@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.operation;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.explain.Preview;
 import io.matriarch.orchestrator.risk.Risk;
 import io.matriarch.orchestrator.risk.RiskAssessment;
-import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Reply;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
@@ -99,7 +98,6 @@ public final class RiskResource {
     }
 
     private CompletionStage<HttpResponse> answer(Call call, Function<ClusterView, Object> question) {
-        return call.view(gateway)
-                .thenApply(view -> Responses.json(200, question.apply(view)));
+        return call.view(gateway).thenApply(view -> Responses.json(200, question.apply(view)));
     }
 }

@@ -1,21 +1,20 @@
 package io.matriarch.orchestrator.operation;
 
-
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.orchestrator.route.Contract;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.route.AsyncJournal;
+import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Rejection;
 import io.matriarch.orchestrator.route.Route;
+import io.matriarch.orchestrator.secret.SecretRevisions;
+import io.matriarch.orchestrator.secret.SystemPasswords;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.SitePair;
-import io.matriarch.orchestrator.secret.SystemPasswords;
-import io.matriarch.orchestrator.secret.SecretRevisions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,8 +36,8 @@ public final class RotateResource {
     }
 
     public List<Route> routes() {
-        var command =
-                new CommandResource(gateway).execute(call -> CommandResource.withoutBody(call, new ClusterCommand.Rotate()));
+        var command = new CommandResource(gateway)
+                .execute(call -> CommandResource.withoutBody(call, new ClusterCommand.Rotate()));
         return List.of(
                 Route.post("/v1/clusters/{name}/rotate", call -> {
                             var cluster = call.cluster();

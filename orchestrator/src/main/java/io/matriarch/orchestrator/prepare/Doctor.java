@@ -1,27 +1,26 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.HostCommandOptions;
-import io.matriarch.orchestrator.survey.InventorySource;
-
 import static io.matriarch.orchestrator.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.orchestrator.config.ConfigWarnings;
-import io.matriarch.orchestrator.handover.ServerSoftware;
 import io.matriarch.orchestrator.etcdadmin.EtcdSurvey;
+import io.matriarch.orchestrator.handover.ServerSoftware;
+import io.matriarch.orchestrator.ssh.ShellSession.Connection;
+import io.matriarch.orchestrator.ssh.SshKeys;
 import io.matriarch.orchestrator.survey.Account;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostCommandOptions;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostKeyTrust;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.Installation;
+import io.matriarch.orchestrator.survey.InventorySource;
 import io.matriarch.orchestrator.survey.Logins;
 import io.matriarch.orchestrator.survey.Parallel;
 import io.matriarch.orchestrator.survey.SurveyedHost;
 import io.matriarch.orchestrator.survey.Topology;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.orchestrator.ssh.ShellSession.Connection;
-import io.matriarch.orchestrator.ssh.SshKeys;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import io.matriarch.orchestrator.etcdadmin.EtcdPlanner;
 import io.matriarch.orchestrator.survey.Distribution;
-import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFacts;
 import io.matriarch.orchestrator.survey.HostFacts.Listener;
+import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSpec.Instance;
 import io.matriarch.orchestrator.survey.NodeLayout;
 import io.matriarch.orchestrator.survey.ProgramVersions;
 import io.matriarch.orchestrator.survey.Sidecar;
 import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.protocol.backup.TestedVersions;
 import io.matriarch.protocol.backup.BackrestVersion;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.TestedVersions;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -256,7 +255,8 @@ record HostChecks(NodeLayout layout, SurveyedHost host) {
                     subject, "disk", message, "free space or enlarge the volume; at least 512 MiB are needed");
         }
         return disk.freeBytes() < disk.totalBytes() / 10
-                ? HostFindings.warning(subject, "disk", message, "free space or enlarge the volume; it is over 90 % full")
+                ? HostFindings.warning(
+                        subject, "disk", message, "free space or enlarge the volume; it is over 90 % full")
                 : HostFindings.ok(subject, "disk", message);
     }
 

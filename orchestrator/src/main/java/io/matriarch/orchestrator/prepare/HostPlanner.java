@@ -1,24 +1,20 @@
 package io.matriarch.orchestrator.prepare;
 
-
 import com.google.common.hash.Hashing;
-import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import io.matriarch.orchestrator.survey.HostFacts;
+import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.HostSpec.Instance;
 import io.matriarch.orchestrator.survey.NodeLayout;
-import io.matriarch.orchestrator.survey.HostPlan;
-import io.matriarch.orchestrator.survey.Sidecar;
 import io.matriarch.orchestrator.survey.PrepareStep;
+import io.matriarch.orchestrator.survey.Sidecar;
 import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.backup.TestedVersions;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -66,7 +62,9 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
         if (!host.spec().runsPostgres()) {
             return HostPlan.NOTHING;
         }
-        var account = host.facts().hasAccount() ? HostPlan.NOTHING : HostPlan.of(new PrepareStep.CreateAccount(layout.user()));
+        var account = host.facts().hasAccount()
+                ? HostPlan.NOTHING
+                : HostPlan.of(new PrepareStep.CreateAccount(layout.user()));
         return host.spec().instances().stream()
                 .flatMap(instance -> Stream.of(
                         postgres(host, instance),
@@ -180,8 +178,8 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 .virtualAddress()
                 .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
                 .filter(rule -> !facts.has("sudo", rule.example()))
-                .map(rule ->
-                        sudo(facts).and(HostPlan.of(new PrepareStep.WriteFile(rule.file(facts.has("host", "sudo-rs")), true))))
+                .map(rule -> sudo(facts)
+                        .and(HostPlan.of(new PrepareStep.WriteFile(rule.file(facts.has("host", "sudo-rs")), true))))
                 .orElse(HostPlan.NOTHING);
     }
 
@@ -203,7 +201,9 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
         var isCurrent = unit.files().stream()
                 .filter(file -> file.path().endsWith(".service"))
                 .noneMatch(file -> isOutdated(facts, file, startCommand(unit.name())));
-        return isCurrent && facts.isEnabled(unit.name()) ? files : files.and(HostPlan.of(new PrepareStep.EnableUnit(unit.name())));
+        return isCurrent && facts.isEnabled(unit.name())
+                ? files
+                : files.and(HostPlan.of(new PrepareStep.EnableUnit(unit.name())));
     }
 
     static String startCommand(String unit) {

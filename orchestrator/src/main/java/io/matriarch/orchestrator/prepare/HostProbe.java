@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates;
 import io.matriarch.orchestrator.etcdadmin.EtcdPlanner;
-import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.ssh.ShellSession;
+import io.matriarch.orchestrator.ssh.ShellSession.Outcome;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFacts;
+import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.survey.HostScripts;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.HostSpec.Instance;
 import io.matriarch.orchestrator.survey.NodeLayout;
-import io.matriarch.orchestrator.survey.HostScripts;
 import io.matriarch.orchestrator.survey.Sidecar;
 import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.orchestrator.ssh.ShellSession;
-import io.matriarch.orchestrator.ssh.ShellSession.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import io.matriarch.orchestrator.survey.Distribution;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.NodeLayout;
 import io.matriarch.orchestrator.survey.ProgramVersions;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.prepare;
 
-
+import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import io.matriarch.orchestrator.survey.HostFacts;
 import io.matriarch.orchestrator.survey.HostSpec.Instance;
 import io.matriarch.orchestrator.survey.NodeLayout;
-import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

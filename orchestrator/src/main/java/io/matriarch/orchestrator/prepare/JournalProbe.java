@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import static io.matriarch.orchestrator.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.orchestrator.config.MatriarchConfig;
 import io.matriarch.orchestrator.survey.Account;
-import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFacts;
+import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.Installation;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.prepare;
 
-
+import io.matriarch.orchestrator.ssh.AgentUnit;
 import io.matriarch.orchestrator.survey.HostFacts;
+import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.NodeLayout;
-import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.PrepareStep;
-import io.matriarch.orchestrator.ssh.AgentUnit;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

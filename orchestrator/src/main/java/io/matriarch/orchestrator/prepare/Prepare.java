@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.HostCommandOptions;
-import io.matriarch.orchestrator.survey.InventorySource;
-
 import static io.matriarch.orchestrator.survey.Installation.ORCHESTRATOR;
 
+import io.matriarch.etcd.admin.LoginFiles;
+import io.matriarch.etcd.runtime.SecureRandoms;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.etcdadmin.EtcdAdministration;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificateSurvey;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates;
@@ -16,28 +15,28 @@ import io.matriarch.orchestrator.etcdadmin.EtcdPlanner;
 import io.matriarch.orchestrator.etcdadmin.EtcdStatus;
 import io.matriarch.orchestrator.etcdadmin.EtcdSurvey;
 import io.matriarch.orchestrator.etcdadmin.EtcdTls;
-import io.matriarch.orchestrator.survey.Account;
-import io.matriarch.orchestrator.survey.HostFindings;
-import io.matriarch.orchestrator.survey.HostKeyTrust;
-import io.matriarch.orchestrator.survey.HostSpec;
-import io.matriarch.orchestrator.survey.HostSteps;
-import io.matriarch.orchestrator.survey.Installation;
-import io.matriarch.orchestrator.survey.Logins;
-import io.matriarch.orchestrator.survey.Parallel;
-import io.matriarch.orchestrator.survey.HostScripts;
-import io.matriarch.orchestrator.survey.PrepareStep;
-import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.orchestrator.survey.Topology;
-import io.matriarch.etcd.admin.LoginFiles;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.wal.Destruction;
-import io.matriarch.etcd.runtime.SecureRandoms;
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.ssh.ShellSession;
 import io.matriarch.orchestrator.ssh.ShellSession.Connection;
 import io.matriarch.orchestrator.ssh.ShellSession.Outcome;
 import io.matriarch.orchestrator.ssh.SshKeys;
+import io.matriarch.orchestrator.survey.Account;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostCommandOptions;
+import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.survey.HostKeyTrust;
+import io.matriarch.orchestrator.survey.HostScripts;
+import io.matriarch.orchestrator.survey.HostSpec;
+import io.matriarch.orchestrator.survey.HostSteps;
+import io.matriarch.orchestrator.survey.Installation;
+import io.matriarch.orchestrator.survey.InventorySource;
+import io.matriarch.orchestrator.survey.Logins;
+import io.matriarch.orchestrator.survey.Parallel;
+import io.matriarch.orchestrator.survey.PrepareStep;
+import io.matriarch.orchestrator.survey.SurveyedHost;
+import io.matriarch.orchestrator.survey.Topology;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.wal.Destruction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -391,8 +390,9 @@ public final class Prepare {
         for (var step : steps) {
             say(host, step.description());
             if (step.run(session) instanceof Outcome.Failed(var why)) {
-                var log =
-                        step instanceof PrepareStep.InstallPackages ? " (see /var/log/matriarch-prepare.log on the host)" : "";
+                var log = step instanceof PrepareStep.InstallPackages
+                        ? " (see /var/log/matriarch-prepare.log on the host)"
+                        : "";
                 return Optional.of(HostFindings.error(
                         host,
                         "step",

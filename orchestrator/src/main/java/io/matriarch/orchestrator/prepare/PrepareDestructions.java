@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.prepare;
 
-
 import io.matriarch.orchestrator.etcdadmin.EtcdMembership;
 import io.matriarch.orchestrator.survey.HostSteps;
 import io.matriarch.orchestrator.survey.PrepareStep;

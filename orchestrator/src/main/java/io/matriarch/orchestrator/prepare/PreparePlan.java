@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import io.matriarch.orchestrator.etcdadmin.EtcdPlanner;
 import io.matriarch.orchestrator.survey.Distribution;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
+import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.HostSteps;
 import io.matriarch.orchestrator.survey.NodeLayout;
-import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.PrepareStep;
 import io.matriarch.orchestrator.survey.SurveyedHost;
 import java.util.ArrayList;

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import io.matriarch.orchestrator.config.Listen;
 import io.matriarch.orchestrator.config.MatriarchConfig;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HttpCall;
 import io.matriarch.orchestrator.survey.Installation;
+import io.matriarch.orchestrator.tls.TlsContexts;
 import io.matriarch.orchestrator.wire.ClusterBody;
 import io.matriarch.orchestrator.wire.StateBody;
 import io.matriarch.orchestrator.wire.WireJson;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.orchestrator.tls.TlsContexts;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -110,6 +109,7 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
     }
 
     private static ServerProbe failed(String message, String remedy) {
-        return new ServerProbe(List.of(HostFindings.error(Installation.ORCHESTRATOR, "api", message, remedy)), Map.of());
+        return new ServerProbe(
+                List.of(HostFindings.error(Installation.ORCHESTRATOR, "api", message, remedy)), Map.of());
     }
 }

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import io.matriarch.orchestrator.handover.ServerSoftware;
+import io.matriarch.orchestrator.ssh.ShellSession;
+import io.matriarch.orchestrator.ssh.SshHandoverHosts;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.NodeLayout;
 import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.orchestrator.ssh.ShellSession;
-import io.matriarch.orchestrator.ssh.SshHandoverHosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.prepare;
 
-
+import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
-import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import java.util.Locale;
 
 /** The sudo rule for the commands with which an agent moves a virtual IP. A rule for all of {@code ip} would grant a root shell. */

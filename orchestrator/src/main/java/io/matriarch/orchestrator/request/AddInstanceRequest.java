@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.request;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.value.Default;
 import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Range;
-
-
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

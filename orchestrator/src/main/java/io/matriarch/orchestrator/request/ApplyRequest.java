@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.request;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.postgres.Secret;

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.request;
+
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.value.OneOf;
-
-
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.request;
 
-
 import io.matriarch.protocol.spec.Units;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.request;
+
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.value.Is;
-
-
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.request;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
 import java.util.List;
 import java.util.Optional;

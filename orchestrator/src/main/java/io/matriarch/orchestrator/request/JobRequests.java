@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.request;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.id.InstanceId;
-
-
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.request;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.request;
 
-
 /** The limits of fields in requests: the handlers enforce them, and the records state them for the API's document. */
 public final class RequestLimits {
 

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.request;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Range;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.request;
 
-
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

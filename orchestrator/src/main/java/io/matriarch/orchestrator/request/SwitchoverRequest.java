@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.request;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.InstanceId;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.request;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.value.Default;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.orchestrator.access.TokenText;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.value.Matches;
-import io.matriarch.protocol.access.ApiRole;
-
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.matriarch.orchestrator.access.TokenText;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Default;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Matches;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
 import java.util.List;
 import java.util.Optional;

@@ -1,36 +1,35 @@
 package io.matriarch.orchestrator.risk;
 
-
 import io.matriarch.agent.access.AcceptedRules;
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.access.AdmittedNetworks;
 import io.matriarch.agent.access.LostAccess;
 import io.matriarch.agent.access.PoolerHba;
 import io.matriarch.agent.access.RoleCatalog;
 import io.matriarch.agent.access.RuleFiles;
 import io.matriarch.agent.access.ServiceGaps;
-import io.matriarch.agent.access.AccessRules;
 import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.core.service.VirtualIpServices;
 import io.matriarch.orchestrator.inventory.ApplyPlan;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.inventory.Inventory;
-import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.inventory.PlanStep;
 import io.matriarch.orchestrator.inventory.SettingDifference;
 import io.matriarch.orchestrator.variable.Declarations;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.sidecar.ServiceSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.core.service.VirtualIpServices;
-import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -187,7 +186,8 @@ public final class AccessNotices {
         for (var instance : instances) {
             var settings = instance.settingsIn(cluster);
             var rules = List.of(
-                    settings.databaseSettings().access(), settings.sidecars().pooler().flatMap(PoolerSpec::access));
+                    settings.databaseSettings().access(),
+                    settings.sidecars().pooler().flatMap(PoolerSpec::access));
             var kind = List.of(instance.role(), instance.tags().map(InstanceTags::offlineQuery));
             for (var primary : instance.role().mayBePromoted() ? List.of(true, false) : List.of(false)) {
                 if (rules.stream().anyMatch(Optional::isPresent) && seen.add(List.of(rules, kind, primary))) {

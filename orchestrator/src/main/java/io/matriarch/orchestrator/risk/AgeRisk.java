@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.risk;
 
-
 import io.matriarch.core.observation.HostAge;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

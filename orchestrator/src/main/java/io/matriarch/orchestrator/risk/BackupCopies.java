@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.risk;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.value.Schema;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.backup.BackrestOptions;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Schema;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

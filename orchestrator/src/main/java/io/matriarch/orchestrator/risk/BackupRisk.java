@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.risk;
 
-
-import io.matriarch.core.time.Crontab;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.text.Amounts;
+import io.matriarch.core.time.Crontab;
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

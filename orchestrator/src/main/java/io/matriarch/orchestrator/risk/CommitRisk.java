@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.risk;
 
-
 import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.RecordedObservations;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,7 +30,11 @@ record CommitRisk(ClusterState state, LiveInputs live, Observations seen) {
     /** What the agent's heartbeat writes have found. */
     private static Optional<String> reported(AgentReport primary) {
         return primary.ailment()
-                .filter(List.of(HealthCondition.COMMITS_WAIT, HealthCondition.COMMITS_HELD, HealthCondition.COMMITS_HANG)::contains)
+                .filter(
+                        List.of(
+                                HealthCondition.COMMITS_WAIT,
+                                HealthCondition.COMMITS_HELD,
+                                HealthCondition.COMMITS_HANG)::contains)
                 .map(ailment -> "on %s, %s".formatted(primary.instance(), ailment.words()));
     }
 

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.risk;
 
-
 import io.matriarch.core.disk.DiskMessages;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

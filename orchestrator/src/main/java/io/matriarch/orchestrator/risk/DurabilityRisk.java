@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.risk;
 
-
 import io.matriarch.core.observation.NodeView;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.leadership.DurabilityReport;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

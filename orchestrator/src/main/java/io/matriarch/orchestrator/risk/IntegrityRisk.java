@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.risk;
 
-import io.matriarch.orchestrator.explain.JsonValues;
-
-import io.matriarch.core.time.Crontab;
 import io.matriarch.core.job.DrillHistory;
 import io.matriarch.core.observation.Observations;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.job.IntegrityState;
-import io.matriarch.protocol.backup.ArchiveHealth;
-import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.core.time.Crontab;
+import io.matriarch.orchestrator.explain.JsonValues;
+import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.job.IntegrityState;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.HostEligibility;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.risk;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Is;
-
-import io.matriarch.orchestrator.explain.DecisionReport;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import io.matriarch.protocol.value.Withers;
+import io.matriarch.orchestrator.explain.DecisionReport;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +98,11 @@ public record Risk(
                 Optional.empty(),
                 Optional.empty(),
                 List.of(Finding.warning("not-observed", why)),
-                List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Adds a finding to the risk of a cluster that cannot be assessed otherwise. */

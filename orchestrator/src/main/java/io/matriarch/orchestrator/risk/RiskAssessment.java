@@ -1,10 +1,5 @@
 package io.matriarch.orchestrator.risk;
 
-import io.matriarch.orchestrator.explain.DecisionReport;
-import io.matriarch.orchestrator.explain.Forecast;
-import io.matriarch.orchestrator.explain.JsonValues;
-import io.matriarch.orchestrator.explain.PolicyOutcome;
-
 import io.matriarch.agent.access.LostAccess;
 import io.matriarch.agent.access.PublishedPasswords;
 import io.matriarch.core.cluster.ClusterView;
@@ -12,26 +7,30 @@ import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.RecordedObservations;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.service.PoolLimits;
 import io.matriarch.orchestrator.defaults.ChangedDefaults;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.orchestrator.explain.DecisionReport;
+import io.matriarch.orchestrator.explain.Forecast;
+import io.matriarch.orchestrator.explain.JsonValues;
+import io.matriarch.orchestrator.explain.PolicyOutcome;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Observed;
 import io.matriarch.protocol.evidence.PossibleLoss;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.report.ClosedPrimary;
-import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.host.HostWork;
-import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.protocol.state.DeadlineWaiver;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.leadership.SynchronousReads;
-import io.matriarch.core.service.PoolLimits;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.ClosedPrimary;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.DeadlineWaiver;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -361,8 +360,9 @@ public final class RiskAssessment {
                 .filter(verdict -> state.instance(verdict.instance())
                         .flatMap(member -> member.integrityOrNone().pageDamage())
                         .isEmpty())
-                .filter(verdict ->
-                        HostEligibility.of(state, verdict.instance()).promotionDrawback().isEmpty())
+                .filter(verdict -> HostEligibility.of(state, verdict.instance())
+                        .promotionDrawback()
+                        .isEmpty())
                 .map(verdict -> verdict.instance().value())
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.risk;
 
-
 import io.matriarch.core.site.SiteStatus;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Optional;

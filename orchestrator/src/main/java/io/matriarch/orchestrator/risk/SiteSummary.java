@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.risk;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.id.ClusterName;
-
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.core.site.SiteStatus;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.site.SiteRole;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
 import java.util.Optional;
 

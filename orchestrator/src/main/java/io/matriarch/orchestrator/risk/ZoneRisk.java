@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.risk;
 
 import io.matriarch.orchestrator.explain.Forecast;
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.CrossZoneSync;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Zones;
 import java.util.List;
 import java.util.Optional;
 

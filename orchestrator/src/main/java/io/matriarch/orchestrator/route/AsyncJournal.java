@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.ReplayIndex;
 import io.matriarch.protocol.command.Refusal;

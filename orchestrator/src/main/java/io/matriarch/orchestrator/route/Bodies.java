@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
-import java.util.function.Function;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
@@ -15,6 +13,7 @@ import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.orchestrator.wire.WireJson;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Parses request bodies into records. Errors never quote the body, which may hold passwords. */

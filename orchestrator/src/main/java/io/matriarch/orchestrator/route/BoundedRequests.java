@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +18,8 @@ public final class BoundedRequests<T, R> {
     private final BooleanSupplier shouldContinue;
     private int next;
 
-    private BoundedRequests(List<T> items, int concurrency, BooleanSupplier shouldContinue, Function<T, CompletionStage<R>> request) {
+    private BoundedRequests(
+            List<T> items, int concurrency, BooleanSupplier shouldContinue, Function<T, CompletionStage<R>> request) {
         this.items = items;
         this.concurrency = concurrency;
         this.shouldContinue = shouldContinue;

@@ -1,8 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
-import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.core.cluster.ClusterView;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
@@ -10,15 +7,17 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.scaladsl.model.IllegalUriException;
 import akka.util.ByteString;
-import io.matriarch.orchestrator.access.TokenText;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.orchestrator.access.TokenText;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.wire.Problem.Violation;
 import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -59,11 +58,13 @@ public record Call(
     }
 
     /** The same for a command that may stop a server as planned, and so obeys {@link Parameters#NO_TERMINATE}. */
-    public CompletionStage<CommandAnswer> sendDraining(ClusterGateway gateway, ClusterName cluster, ClusterCommand command) {
+    public CompletionStage<CommandAnswer> sendDraining(
+            ClusterGateway gateway, ClusterName cluster, ClusterCommand command) {
         return send(gateway, cluster, command, flag(Parameters.NO_TERMINATE));
     }
 
-    private CompletionStage<CommandAnswer> send(ClusterGateway gateway, ClusterName cluster, ClusterCommand command, boolean noTerminate) {
+    private CompletionStage<CommandAnswer> send(
+            ClusterGateway gateway, ClusterName cluster, ClusterCommand command, boolean noTerminate) {
         var options = new CommandRequest.Options(isDryRun(), flag(Parameters.FORCE), noTerminate, agreed());
         return gateway.execute(cluster, new CommandRequest(command, options), attribution(), timeLeft);
     }
@@ -105,7 +106,8 @@ public record Call(
             try {
                 return TokenText.redacted(Attribution.checkedReason(text));
             } catch (IllegalArgumentException invalid) {
-                throw invalidParameter(Parameters.REASON.name(), SafeText.of(text), String.valueOf(invalid.getMessage()));
+                throw invalidParameter(
+                        Parameters.REASON.name(), SafeText.of(text), String.valueOf(invalid.getMessage()));
             }
         });
         return new Attribution(caller().name(), address(request), reason);

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.route;
 
-
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.wire.AnswerBody;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -25,7 +24,8 @@ public record Contract(
         Body body,
         List<Reply> replies,
         List<Fault> faults,
-        boolean timesOut) implements ContractBuilder.With {
+        boolean timesOut)
+        implements ContractBuilder.With {
 
     public static final String IN_PROGRESS = "In progress; later events report the outcome.";
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.route;
 
-
-import java.util.Optional;
 import io.matriarch.orchestrator.wire.Problem;
 import io.matriarch.orchestrator.wire.Problem.Violation;
 import io.matriarch.protocol.command.Refusal;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A kind of error, with its HTTP status.
@@ -54,11 +53,22 @@ public record Fault(int status, String code, String title) {
         return switch (refusal) {
             case Refusal.NoSuchCluster r -> NO_SUCH_CLUSTER;
             case Refusal.NoSuchInstance r -> new Fault(404, r.code(), "Instance not found");
-            case Refusal.AlreadyDeclared _, Refusal.NotReady _, Refusal.Busy _, Refusal.NoCandidate _, Refusal.AlreadyLeads _, Refusal.LeadsTheCluster _, Refusal.NothingToDo _, Refusal.Unfenced _, Refusal.Contradiction _, Refusal.Guarded _, Refusal.PlanChanged _ -> new Fault(409, refusal.code(), "Command refused");
+            case Refusal.AlreadyDeclared _,
+                    Refusal.NotReady _,
+                    Refusal.Busy _,
+                    Refusal.NoCandidate _,
+                    Refusal.AlreadyLeads _,
+                    Refusal.LeadsTheCluster _,
+                    Refusal.NothingToDo _,
+                    Refusal.Unfenced _,
+                    Refusal.Contradiction _,
+                    Refusal.Guarded _,
+                    Refusal.PlanChanged _ -> new Fault(409, refusal.code(), "Command refused");
         };
     }
 
     public Problem at(String path, String detail, List<Violation> violations) {
-        return new Problem("urn:matriarch:problem:" + code, title, status, detail, path, code, violations, Optional.empty());
+        return new Problem(
+                "urn:matriarch:problem:" + code, title, status, detail, path, code, violations, Optional.empty());
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.access.Caller;
 import java.util.Optional;

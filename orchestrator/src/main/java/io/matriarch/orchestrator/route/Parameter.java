@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +23,8 @@ public record Parameter(
         Optional<Long> min,
         Optional<Long> max,
         Optional<Long> defaultValue,
-        Optional<Object> example) implements ParameterBuilder.With {
+        Optional<Object> example)
+        implements ParameterBuilder.With {
 
     public enum Place {
         PATH,

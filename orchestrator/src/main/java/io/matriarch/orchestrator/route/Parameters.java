@@ -1,9 +1,7 @@
 package io.matriarch.orchestrator.route;
 
-
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.id.InstanceId;
-import java.util.List;
 
 /** The parameters that several routes have. */
 public final class Parameters {

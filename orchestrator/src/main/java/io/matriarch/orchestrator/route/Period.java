@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import io.matriarch.orchestrator.explain.TimeArguments;
 import java.time.Instant;
 import java.util.Optional;

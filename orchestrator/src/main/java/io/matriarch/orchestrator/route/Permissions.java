@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.id.ClusterName;

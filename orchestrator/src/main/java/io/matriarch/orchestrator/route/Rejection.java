@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;

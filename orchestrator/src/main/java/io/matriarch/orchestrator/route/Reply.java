@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
@@ -8,7 +7,6 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.headers.RawHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.orchestrator.wire.Problem;
 import io.matriarch.orchestrator.wire.WireJson;
 
@@ -17,7 +15,6 @@ public final class Responses {
 
     public static final ContentType PROBLEM = ContentTypes.create(
             MediaTypes.applicationWithFixedCharset("problem+json", akka.http.javadsl.model.HttpCharsets.UTF_8));
-
 
     private Responses() {}
 

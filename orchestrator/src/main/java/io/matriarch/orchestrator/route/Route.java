@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.route;
 
-
 import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

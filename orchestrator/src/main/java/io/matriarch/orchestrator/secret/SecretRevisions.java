@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.secret;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.HexFormat;

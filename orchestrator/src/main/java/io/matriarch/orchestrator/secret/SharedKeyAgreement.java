@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.secret;
 
-
 import akka.actor.typed.ActorSystem;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.secret.SecretEncryption;
-import io.matriarch.etcd.runtime.Pause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

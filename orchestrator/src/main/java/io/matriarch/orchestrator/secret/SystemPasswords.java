@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.secret;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.PasswordChange;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.PasswordRotation;
 import io.matriarch.protocol.state.PasswordRotation.Step;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.sidecar.MetricsSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.secret;
 
-
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

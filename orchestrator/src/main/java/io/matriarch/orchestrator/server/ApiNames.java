@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.List;

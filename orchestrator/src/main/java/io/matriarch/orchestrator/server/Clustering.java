@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.server;
 
-
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.matriarch.persistence.journal.JournalDatabase;
-import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.persistence.journal.JournalDatabase;
 
 /** How an orchestrator becomes and stays a member of its Akka cluster. Close it after the actor system. */
 interface Clustering extends AutoCloseable {

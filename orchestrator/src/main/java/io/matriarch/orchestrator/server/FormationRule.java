@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.server;
 
-
-import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.persistence.journal.JournalDatabase;
 import java.time.Duration;
 
 /** Keeps checking whether the journal can be written, for {@code /readyz}. */

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.server;
 
-import io.matriarch.orchestrator.etcd.EtcdPool;
-
-import io.matriarch.orchestrator.etcd.EtcdSettings;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdReply;
+import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.orchestrator.etcd.EtcdPool;
+import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.UnreadableEventException;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.member.MemberNames;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +81,8 @@ public final class OldClusters {
             switch (await(answer, deadline)) {
                 case Finding.Stopped() -> {}
                 case Finding.Running() -> running.add(name.value());
-                case Finding.Unknown(var why) -> unknown.add("It is unknown whether %s is running: %s".formatted(name, why));
+                case Finding.Unknown(var why) ->
+                    unknown.add("It is unknown whether %s is running: %s".formatted(name, why));
             }
         });
         if (!running.isEmpty() || !unknown.isEmpty()) {
@@ -139,7 +139,8 @@ public final class OldClusters {
 
     private static String refusal(List<String> running, List<String> unknown) {
         var lines = new ArrayList<String>();
-        lines.add("the journal was last used by a release before 0.5.0, and its clusters are not known to be stopped; nothing was changed");
+        lines.add(
+                "the journal was last used by a release before 0.5.0, and its clusters are not known to be stopped; nothing was changed");
         if (!running.isEmpty()) {
             lines.add("Running, by their keys in etcd: " + String.join(", ", running));
         }

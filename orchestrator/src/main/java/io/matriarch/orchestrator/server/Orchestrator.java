@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-import io.matriarch.orchestrator.etcd.ClusterEtcds;
-
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.setup.Setup;
@@ -12,24 +10,41 @@ import akka.cluster.typed.Cluster;
 import akka.remote.RemoteTransportException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.etcd.runtime.RandomIds;
+import io.matriarch.etcd.runtime.SecureRandoms;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.cluster.ClusterDependencies;
-import io.matriarch.orchestrator.sharding.ShardedClusters;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.orchestrator.dns.OrchestratorTargets;
+import io.matriarch.orchestrator.dns.ServiceDiscovery;
+import io.matriarch.orchestrator.etcd.ClusterEtcds;
 import io.matriarch.orchestrator.etcd.EtcdChanges;
 import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.orchestrator.etcd.ServerEtcd;
-import io.matriarch.orchestrator.host.HostAccess;
-import io.matriarch.orchestrator.host.HostCoordinator;
-import io.matriarch.orchestrator.handover.HandoverSteps;
-import io.matriarch.orchestrator.handover.SurveyingPlanner;
 import io.matriarch.orchestrator.etcdadmin.InstanceAddresses;
 import io.matriarch.orchestrator.etcdadmin.ProbedVoters;
+import io.matriarch.orchestrator.handover.HandoverSteps;
+import io.matriarch.orchestrator.handover.SurveyingPlanner;
+import io.matriarch.orchestrator.host.HostAccess;
+import io.matriarch.orchestrator.host.HostCoordinator;
 import io.matriarch.orchestrator.http.AccessPorts;
 import io.matriarch.orchestrator.http.ApiTls;
 import io.matriarch.orchestrator.http.HttpApi;
 import io.matriarch.orchestrator.http.HttpPorts;
 import io.matriarch.orchestrator.http.HttpSettings;
-import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.orchestrator.secret.SharedKeyAgreement;
+import io.matriarch.orchestrator.sharding.ShardedClusters;
+import io.matriarch.orchestrator.ssh.ConfigurationGuard;
+import io.matriarch.orchestrator.ssh.SshConnector;
+import io.matriarch.orchestrator.ssh.SshHandoverHosts;
+import io.matriarch.orchestrator.tls.CertificateAuthority;
+import io.matriarch.orchestrator.tls.TlsEndpoint;
+import io.matriarch.orchestrator.webhook.Webhook;
+import io.matriarch.orchestrator.webhook.Webhooks;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
@@ -38,22 +53,6 @@ import io.matriarch.persistence.journal.JdbcJournalHead;
 import io.matriarch.persistence.projection.JournalEventFeed;
 import io.matriarch.persistence.secret.KeyedFingerprints;
 import io.matriarch.persistence.secret.SecretEncryption;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.etcd.runtime.RandomIds;
-import io.matriarch.etcd.runtime.SecureRandoms;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.HostAliases;
-import io.matriarch.orchestrator.secret.SharedKeyAgreement;
-import io.matriarch.orchestrator.dns.OrchestratorTargets;
-import io.matriarch.orchestrator.dns.ServiceDiscovery;
-import io.matriarch.orchestrator.ssh.ConfigurationGuard;
-import io.matriarch.orchestrator.ssh.SshConnector;
-import io.matriarch.orchestrator.ssh.SshHandoverHosts;
-import io.matriarch.orchestrator.tls.CertificateAuthority;
-import io.matriarch.orchestrator.tls.TlsEndpoint;
-import io.matriarch.orchestrator.webhook.Webhook;
-import io.matriarch.orchestrator.webhook.Webhooks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -120,8 +119,8 @@ public final class Orchestrator implements AutoCloseable {
                 settings.journal(),
                 settings.journal().canBeShared() && !settings.seeds().isEmpty(),
                 SecureRandoms.system(),
-                (old, itsSecrets) ->
-                        OldClusters.requireStopped(new JdbcEventLog(old), new EtcdSettings(etcd, itsSecrets), Ticker.system()));
+                (old, itsSecrets) -> OldClusters.requireStopped(
+                        new JdbcEventLog(old), new EtcdSettings(etcd, itsSecrets), Ticker.system()));
         var journal = keep(encryption.database());
         var writes = keep(JournalWatch.begin(journal, Pause.real()));
         var blocking = keep(Executors.newThreadPerTaskExecutor(

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.server;
 
-
 import io.matriarch.orchestrator.http.HttpSettings;
-import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.orchestrator.ssh.AgentInstallation;
 import io.matriarch.orchestrator.ssh.SshSettings;
 import io.matriarch.orchestrator.tls.TlsSettings;
+import io.matriarch.persistence.journal.JournalConfig;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.server;
 
-
 import akka.actor.setup.Setup;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
-import io.matriarch.persistence.secret.InstallationSecrets;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.orchestrator.tls.CertificateAuthority;
 import io.matriarch.orchestrator.tls.TlsEndpoint;
+import io.matriarch.persistence.secret.InstallationSecrets;
+import io.matriarch.protocol.postgres.Secret;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import javax.net.ssl.SSLEngine;

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.server;
 
-
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.cluster.ClusterGateway;
+import io.matriarch.orchestrator.secret.UnusedSecrets;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.ReplayIndex;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.orchestrator.secret.UnusedSecrets;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -80,7 +79,8 @@ final class SecretCleanup implements AutoCloseable {
             var states = new TreeMap<ClusterName, ClusterState>();
             for (var asked : answer((sweep ? clusters : changed).each()).entrySet()) {
                 answer(asked.getValue())
-                        .ifPresentOrElse(view -> states.put(asked.getKey(), view.state()), () -> cleanUp(asked.getKey()));
+                        .ifPresentOrElse(
+                                view -> states.put(asked.getKey(), view.state()), () -> cleanUp(asked.getKey()));
             }
             if (sweep) {
                 unused.sweep(cluster -> states.computeIfAbsent(

@@ -1,6 +1,8 @@
 package io.matriarch.orchestrator.server;
 
-
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.admin.EtcdClientFiles;
+import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.access.TokenFile;
 import io.matriarch.orchestrator.config.ConfigError;
 import io.matriarch.orchestrator.config.ConfigLoader;
@@ -8,15 +10,12 @@ import io.matriarch.orchestrator.config.ConfigReading;
 import io.matriarch.orchestrator.config.ConfigWarnings;
 import io.matriarch.orchestrator.config.MatriarchConfig;
 import io.matriarch.orchestrator.http.HttpSettings;
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.etcd.admin.EtcdClientFiles;
-import io.matriarch.persistence.journal.JournalException;
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.ssh.AgentInstallation;
 import io.matriarch.orchestrator.ssh.SshAccess;
 import io.matriarch.orchestrator.ssh.SshSettings;
+import io.matriarch.persistence.journal.JournalException;
+import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.setup.ActorSystemSetup;
@@ -13,14 +12,14 @@ import akka.cluster.typed.Join;
 import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.EtcdLock;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.journal.JournalWarmup;
 import io.matriarch.persistence.journal.OrchestratorRegistry;
 import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
 import io.matriarch.persistence.journal.OrchestratorRegistry.Member;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

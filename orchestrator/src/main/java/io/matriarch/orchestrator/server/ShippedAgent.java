@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import io.matriarch.orchestrator.ssh.AgentInstallation.JavaRuntime;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.server;
 
-
 import akka.actor.ExtendedActorSystem;
 import akka.actor.setup.Setup;
 import akka.coordination.lease.LeaseSettings;
 import akka.coordination.lease.javadsl.Lease;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.lease.EtcdLock;
 import io.matriarch.etcd.lease.EtcdLock.Hold;
 import io.matriarch.etcd.lease.EtcdLock.Outcome;
 import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

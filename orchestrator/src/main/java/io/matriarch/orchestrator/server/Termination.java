@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;

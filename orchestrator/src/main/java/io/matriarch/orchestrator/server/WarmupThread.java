@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.server;
 
-
-import io.matriarch.orchestrator.cluster.FailoverWarmup;
 import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.orchestrator.cluster.FailoverWarmup;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 

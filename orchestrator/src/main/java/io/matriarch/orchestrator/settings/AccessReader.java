@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.AccessLine;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.LdapPassword;
@@ -11,9 +10,9 @@ import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessRule.Line;
 import io.matriarch.protocol.postgres.AccessRule.Scope;
 import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.postgres.PrivateNetworks;
 import io.matriarch.protocol.sidecar.HostLine;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.PrivateNetworks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

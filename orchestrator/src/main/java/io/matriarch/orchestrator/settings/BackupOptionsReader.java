@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.core.time.Crontab;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.RecordFields;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
-import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.backup.BackupOptions;
 import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.spec.Units;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.core.time.Crontab;
 import io.matriarch.orchestrator.defaults.ClusterDefaults;
 import io.matriarch.orchestrator.variable.HostVariables;

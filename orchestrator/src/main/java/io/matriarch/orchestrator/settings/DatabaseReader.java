@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.InventoryKeys;
 import io.matriarch.orchestrator.variable.PoolFields;
 import io.matriarch.orchestrator.variable.RecordFields;
@@ -9,7 +8,6 @@ import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;
 import io.matriarch.orchestrator.yaml.YamlNode.Sequence;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.DatabaseDetails;
@@ -18,6 +16,7 @@ import io.matriarch.protocol.postgres.DatabaseDetails.Creation;
 import io.matriarch.protocol.postgres.DatabaseDetails.LocaleProvider;
 import io.matriarch.protocol.postgres.DatabaseSpec;
 import io.matriarch.protocol.postgres.PendingDrop;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -107,7 +106,8 @@ public final class DatabaseReader {
      *
      * @param places the schemas of extensions that have one declared
      */
-    public record Names(DesiredPresence<String> schemas, DesiredPresence<String> extensions, SortedMap<String, String> places) {
+    public record Names(
+            DesiredPresence<String> schemas, DesiredPresence<String> extensions, SortedMap<String, String> places) {
 
         public Names with(Names others) {
             var all = new TreeMap<>(places);
@@ -155,7 +155,8 @@ public final class DatabaseReader {
 
     /** Default schemas and extensions are also created in template1 and postgres. */
     private List<DatabaseSpec> builtInDatabases(Optional<Value> declared) {
-        if (common.schemas().present().isEmpty() && common.extensions().present().isEmpty()) {
+        if (common.schemas().present().isEmpty()
+                && common.extensions().present().isEmpty()) {
             return List.of();
         }
         return Stream.of(TEMPLATE, MAINTENANCE)

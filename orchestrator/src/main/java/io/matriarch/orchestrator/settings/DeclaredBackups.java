@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.settings;
 
-
-import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.backup.BackupOptions;
 import io.matriarch.protocol.backup.BackupSchedule;
+import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.SortedMap;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.sidecar.MetricsSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -59,7 +58,8 @@ public record KnownAccount(RoleSpec defaults, Value password) {
                 Optional.empty());
     }
 
-    private static Optional<KnownAccount> read(HostVariables host, TypedReader reader, String prefix, RoleSpec defaults) {
+    private static Optional<KnownAccount> read(
+            HostVariables host, TypedReader reader, String prefix, RoleSpec defaults) {
         var role = host.get(prefix + "_username")
                 .flatMap(at -> reader.named(at, RoleReader.NAME_RULE, RoleName::new))
                 .map(defaults::withName)

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.RecordFields;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.settings;
 
-
+import io.matriarch.core.text.SpellingSuggestion;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.backup.PitrSource;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.text.SpellingSuggestion;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.Timeline;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,7 +31,6 @@ public final class PitrReader {
 
     private static final String REHEARSAL =
             "with archive: false the cluster is a rehearsal: it writes to no repository and begins with its subscriptions disabled. Unless workers is true, it runs no scheduled job or parallel query";
-
 
     /** At most one may be declared; without any, all archived WAL is replayed. */
     public static final List<String> TARGETS = List.of("time", "lsn", "xid", "name");

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import java.util.Optional;
 import java.util.TreeMap;
 

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import java.util.List;
 
 /** Reads {@code pg_replication_username}, the role with which members stream and clone. */

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.RecordFields;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
-import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.backup.Retention;
+import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BundleSpec;
+import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.backup.S3Spec;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

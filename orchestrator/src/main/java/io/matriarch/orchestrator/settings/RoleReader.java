@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.InventoryKeys;
 import io.matriarch.orchestrator.variable.PoolFields;
 import io.matriarch.orchestrator.variable.RecordFields;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.PendingDrop;
-import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
 import io.matriarch.protocol.postgres.RoleDetails;
 import io.matriarch.protocol.postgres.RoleDetails.Grant;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -139,7 +138,10 @@ public final class RoleReader {
      * Pigsty's {@code pg_default_roles} lists the superuser and the replication role, which Matriarch manages itself.
      */
     private boolean isSystemRole(RecordFields fields) {
-        var ours = fields.get("name").flatMap(Value::text).filter(this::isSystemRole).isPresent();
+        var ours = fields.get("name")
+                .flatMap(Value::text)
+                .filter(this::isSystemRole)
+                .isPresent();
         if (ours) {
             reader.findings().adjusted(fields.value(), "this role is managed by Matriarch; the declaration is ignored");
         }

@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.settings;
 
-
+import io.matriarch.core.service.Selector;
 import io.matriarch.orchestrator.variable.AccessLine;
 import io.matriarch.orchestrator.variable.Identity;
 import io.matriarch.orchestrator.variable.RecordFields;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.core.service.Selector;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

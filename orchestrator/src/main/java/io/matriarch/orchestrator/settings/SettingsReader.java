@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.core.failover.FailoverDelay;
 import io.matriarch.orchestrator.settings.DatabaseReader.Databases;
 import io.matriarch.orchestrator.variable.HostVariables;
@@ -15,11 +14,11 @@ import io.matriarch.orchestrator.yaml.YamlNode.Sequence;
 import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.postgres.TuningSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
-import io.matriarch.protocol.postgres.TuningSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.settings;
 
-
-import io.matriarch.orchestrator.variable.HostAddresses;
 import io.matriarch.orchestrator.settings.ServiceReader.Destinations;
+import io.matriarch.orchestrator.variable.HostAddresses;
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.InventoryKeys;
 import io.matriarch.orchestrator.variable.TypedReader;
@@ -14,11 +13,11 @@ import io.matriarch.protocol.sidecar.DnsSpec.Target;
 import io.matriarch.protocol.sidecar.ListenSpec;
 import io.matriarch.protocol.sidecar.LogsSpec;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.Encryption;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledUser;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
 import java.util.List;
 import java.util.Optional;
@@ -81,12 +80,15 @@ final class SidecarReader {
         int port = InventoryKeys.POOLER_PORT.of(host, reader);
         var mode = InventoryKeys.POOL_MODE.of(host, reader);
         boolean usesAuthQuery = InventoryKeys.AUTH_QUERY.of(host, reader);
-        if (!usesAuthQuery && databases.stream().anyMatch(database -> database.asker().isPresent())) {
+        if (!usesAuthQuery
+                && databases.stream().anyMatch(database -> database.asker().isPresent())) {
             reader.findings().adjusted(host.where(), "pool_auth_user has no effect without pgbouncer_auth_query: true");
         }
         var asked = databases.stream()
                 .map(database -> database.withAsker(
-                        usesAuthQuery ? database.asker().or(() -> Optional.of(MetricsSpec.ROLE.name())) : Optional.empty()))
+                        usesAuthQuery
+                                ? database.asker().or(() -> Optional.of(MetricsSpec.ROLE.name()))
+                                : Optional.empty()))
                 .toList();
         return Optional.of(new PoolerSpec(port, mode, asked, users)
                 .withEncryption(host.get("pgbouncer_sslmode").flatMap(this::encryption)));
@@ -111,9 +113,8 @@ final class SidecarReader {
         var port = logsPort(host).orElse(MetricsSpec.DEFAULT_LOGS_PORT);
         var rule = "loki_endpoint must be the URL of a Loki server, such as http://10.10.10.10:3100";
         return host.get("loki_endpoint")
-                .flatMap(at -> reader.text(at, rule)
-                        .filter(SidecarReader::isEndpoint)
-                        .or(() -> reader.refuse(at, rule)))
+                .flatMap(at ->
+                        reader.text(at, rule).filter(SidecarReader::isEndpoint).or(() -> reader.refuse(at, rule)))
                 .map(url -> new LogsSpec(url.replaceFirst("(/loki/api/v1/push)?/?$", ""), port));
     }
 
@@ -173,7 +174,8 @@ final class SidecarReader {
             case "vip" -> hasVirtualIp ? Optional.of(DnsSpec.DEFAULT) : reader.refuse(at, rule);
             case "primary" -> Optional.of(new DnsSpec("", Target.LEADER, Optional.empty()));
             case "none" -> Optional.of(new DnsSpec("", Target.NOWHERE, Optional.empty()));
-            default -> HostAddresses.literal(reader.addresses().resolved(at, text, rule))
+            default ->
+                HostAddresses.literal(reader.addresses().resolved(at, text, rule))
                         .map(fixed -> new DnsSpec("", Target.FIXED, Optional.of(fixed)))
                         .or(() -> reader.refuse(at, rule));
         });
@@ -217,8 +219,8 @@ final class SidecarReader {
                 return reader.refuse(at, rule);
             }
             try {
-                return Optional.of(new VirtualIpSpec(
-                        new NodeAddress(parts[0]), Integer.parseInt(parts[1]), Optional.empty()));
+                return Optional.of(
+                        new VirtualIpSpec(new NodeAddress(parts[0]), Integer.parseInt(parts[1]), Optional.empty()));
             } catch (IllegalArgumentException noAddress) {
                 return reader.refuse(at, rule);
             }

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.TypedReader;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.List;
 import java.util.Optional;

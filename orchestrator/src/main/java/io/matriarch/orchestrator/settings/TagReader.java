@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.settings;
 
-
-import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
 import io.matriarch.orchestrator.variable.Identity;
+import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
 import io.matriarch.orchestrator.yaml.Yaml11Integer;
@@ -251,7 +250,8 @@ public final class TagReader {
                 .or(() -> upstream(member, members));
         if (cascadeUpstream.isPresent()
                 && members.stream()
-                        .filter(other -> other.id().equals(cascadeUpstream) || other.id().equals(member.id()))
+                        .filter(other ->
+                                other.id().equals(cascadeUpstream) || other.id().equals(member.id()))
                         .anyMatch(other -> isNostream(other, members, cluster))) {
             noEffect(
                     tag.or(() -> upstreamOf(member)).orElseThrow(),
@@ -360,7 +360,8 @@ public final class TagReader {
                 .findFirst();
     }
 
-    private Optional<InstanceId> cascadeUpstream(Value value, Identity member, InstanceId name, List<Identity> members) {
+    private Optional<InstanceId> cascadeUpstream(
+            Value value, Identity member, InstanceId name, List<Identity> members) {
         var passed = new ArrayList<>(member.id().stream().toList());
         for (var next = Optional.of(name); next.isPresent(); ) {
             var current = next.get();

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.settings;
 
-
-import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.AccessLine;
 import io.matriarch.orchestrator.variable.Declarations;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.Identity;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.orchestrator.variable.Value;
@@ -11,9 +10,9 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -58,7 +57,8 @@ public final class UpstreamReader {
     private UpstreamSpec parse(Value at, String text, int defaultPort) {
         var parts = WITH_PORT.matcher(text);
         var host = reader.addresses().resolved(at, parts.matches() ? parts.group(1) : text, RULE);
-        return new UpstreamSpec(new NodeAddress(host), parts.matches() ? Integer.parseInt(parts.group(2)) : defaultPort);
+        return new UpstreamSpec(
+                new NodeAddress(host), parts.matches() ? Integer.parseInt(parts.group(2)) : defaultPort);
     }
 
     private static boolean isOutside(UpstreamSpec upstream, List<Identity> members) {
@@ -91,7 +91,8 @@ public final class UpstreamReader {
     private static DeclaredCluster streamingAs(ClusterSpec owner, DeclaredCluster copy) {
         var role = owner.settings().databaseSettings().replicationRole();
         var settings = copy.spec().settings();
-        return Declarations.with(copy, settings.withInterior(settings.databaseSettings().withReplicationRole(role)));
+        return Declarations.with(
+                copy, settings.withInterior(settings.databaseSettings().withReplicationRole(role)));
     }
 
     public static Optional<ClusterSpec> owner(UpstreamSpec upstream, SortedMap<ClusterName, DeclaredCluster> clusters) {

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import io.matriarch.orchestrator.variable.HostVariables;
 import io.matriarch.orchestrator.variable.TypedReader;
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -58,7 +57,8 @@ public final class ZoneReader {
             return Optional.of(
                     "requires a zone on every host of the cluster; it is missing on " + String.join(", ", unplaced));
         }
-        var usable = zones(instances.stream().filter(instance -> instance.mayBePromoted() && instance.mayBeSynchronous()));
+        var usable =
+                zones(instances.stream().filter(instance -> instance.mayBePromoted() && instance.mayBeSynchronous()));
         return usable.size() >= 2
                 ? Optional.empty()
                 : Optional.of(

@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.sharding;
 
-
-import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +115,8 @@ final class ChangedClusters implements ClusterGateway {
     }
 
     @Override
-    public CompletionStage<BackupCatalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+    public CompletionStage<BackupCatalog> catalog(
+            InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return live.catalog(instance, archivesFirst, query);
     }
 

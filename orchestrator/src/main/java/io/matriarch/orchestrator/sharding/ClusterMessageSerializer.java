@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.sharding;
 
-
-import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -9,16 +7,17 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.orchestrator.cluster.ClusterActor;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.orchestrator.cluster.ClusterActor;
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.drain.Reconnection;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.time.Instant;

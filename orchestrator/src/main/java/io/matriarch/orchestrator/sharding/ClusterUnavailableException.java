@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.sharding;
 
-
 import java.util.concurrent.TimeoutException;
 
 /** A cluster's actor did not respond in time, and the command has certainly not reached it. */

@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.sharding;
 
-
-import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -10,12 +8,13 @@ import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.sharding.typed.javadsl.EntityRef;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
-import io.matriarch.orchestrator.cluster.ClusterActor;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.orchestrator.cluster.ClusterActor;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.command.CommandRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

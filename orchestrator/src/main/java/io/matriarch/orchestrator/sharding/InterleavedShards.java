@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.sharding;
 
-
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.cluster.sharding.ShardCoordinator;

@@ -1,30 +1,29 @@
 package io.matriarch.orchestrator.sharding;
 
-
-import io.matriarch.protocol.command.CommandRequest;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.sharding.typed.javadsl.EntityRef;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import akka.persistence.typed.PersistenceId;
-import io.matriarch.orchestrator.cluster.ClusterActor;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.orchestrator.cluster.ClusterDependencies;
 import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.orchestrator.cluster.ClusterActor;
+import io.matriarch.orchestrator.cluster.ClusterDependencies;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +102,8 @@ public final class ShardedClusters implements ClusterGateway {
 
     @Override
     public CompletionStage<CommandAnswer> execute(ClusterName cluster, ClusterCommand command) {
-        return execute(cluster, new EntityRequests.Order(CommandRequest.of(command), Optional.empty(), Optional.empty()));
+        return execute(
+                cluster, new EntityRequests.Order(CommandRequest.of(command), Optional.empty(), Optional.empty()));
     }
 
     @Override
@@ -140,7 +140,8 @@ public final class ShardedClusters implements ClusterGateway {
     }
 
     @Override
-    public CompletionStage<BackupCatalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+    public CompletionStage<BackupCatalog> catalog(
+            InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return entity(instance.cluster())
                 .<BackupCatalog>ask(
                         replyTo -> new ClusterActor.ReadCatalog(instance, archivesFirst, replyTo, query),

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.site;
 
-
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.orchestrator.wire.SiteBody;
 import io.matriarch.protocol.site.SiteRole;

@@ -1,14 +1,14 @@
 package io.matriarch.orchestrator.site;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.operation.AffectedClusters;
 import io.matriarch.orchestrator.operation.CommandResource;
-import io.matriarch.orchestrator.route.Responses;
+import io.matriarch.orchestrator.request.DryRunRequest;
+import io.matriarch.orchestrator.request.SiteRequests;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
@@ -16,18 +16,17 @@ import io.matriarch.orchestrator.route.Fault;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Permissions;
 import io.matriarch.orchestrator.route.Rejection;
+import io.matriarch.orchestrator.route.Responses;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.DryRunRequest;
 import io.matriarch.orchestrator.wire.SiteBody;
-import io.matriarch.orchestrator.request.SiteRequests;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteToken;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.SitePair;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,7 +96,8 @@ public final class SiteResource {
 
     /** A peer that does not respond is left out. */
     private CompletionStage<HttpResponse> status(Call call) {
-        return call.checkParameters().view(gateway)
+        return call.checkParameters()
+                .view(gateway)
                 .thenCompose(view -> SitePair.of(view.state().settings())
                         .map(SitePair::peer)
                         .filter(call.caller()::mayAccess)

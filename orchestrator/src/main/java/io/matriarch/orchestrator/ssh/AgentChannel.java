@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ReportDeltas;
+import io.matriarch.protocol.agent.ToAgent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StreamCorruptedException;

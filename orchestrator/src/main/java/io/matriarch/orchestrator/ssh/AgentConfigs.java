@@ -1,28 +1,27 @@
 package io.matriarch.orchestrator.ssh;
 
-
-import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.secret.SecretRevisions;
+import io.matriarch.orchestrator.secret.SystemPasswords;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.backup.BackupOptions;
 import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.member.PatroniApi;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.LdapAccount;
-import io.matriarch.protocol.backup.BackupOptions;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.PatroniApi;
 import io.matriarch.protocol.postgres.DatabaseDetails.Creation;
 import io.matriarch.protocol.postgres.DatabaseSpec;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.LdapAccount;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.orchestrator.secret.SystemPasswords;
-import io.matriarch.orchestrator.secret.SecretRevisions;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -142,8 +141,10 @@ public final class AgentConfigs {
     private SortedMap<DatabaseName, Secret> baselines(NodeProfile profile, SecretRevisions.View revision) {
         var baselines = new TreeMap<DatabaseName, Secret>();
         profile.settings().databases().stream()
-                .filter(spec ->
-                        spec.detailsOrNone().creation().flatMap(Creation::baseline).isPresent())
+                .filter(spec -> spec.detailsOrNone()
+                        .creation()
+                        .flatMap(Creation::baseline)
+                        .isPresent())
                 .map(DatabaseSpec::name)
                 .forEach(name -> revision.get(SecretNames.baseline(name)).ifPresent(sql -> baselines.put(name, sql)));
         return baselines;

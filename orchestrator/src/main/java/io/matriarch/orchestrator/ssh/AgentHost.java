@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.orchestrator.ssh.SshSession.Opening;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

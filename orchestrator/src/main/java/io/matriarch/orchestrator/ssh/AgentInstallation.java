@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.etcd.admin.EtcdChoice;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import java.nio.file.Path;
 import java.util.List;

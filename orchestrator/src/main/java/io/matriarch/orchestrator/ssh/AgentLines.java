@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ReportDeltas;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.member.AgentConfig;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
 

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.ssh;
 
-
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.orchestrator.ssh.AgentChannel.Inbound;
 import io.matriarch.orchestrator.ssh.AgentHost.RunningAgent;
 import io.matriarch.orchestrator.ssh.AgentHost.Survey;
 import io.matriarch.orchestrator.ssh.SshSession.Opening;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.ToAgent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -221,7 +220,9 @@ record Attachment(
             return new Attached(channel, welcome);
         } catch (IOException closed) {
             throw new SshFailure(
-                    Reach.AGENT_UNREACHABLE, "cannot send the configuration to the agent: " + closed.getMessage(), closed);
+                    Reach.AGENT_UNREACHABLE,
+                    "cannot send the configuration to the agent: " + closed.getMessage(),
+                    closed);
         } finally {
             if (!accepted) {
                 channel.close();

@@ -1,21 +1,20 @@
 package io.matriarch.orchestrator.ssh;
 
-import io.matriarch.orchestrator.tls.InstanceCertificates;
-
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.secret.SecretRevisions;
+import io.matriarch.orchestrator.secret.SystemPasswords;
+import io.matriarch.orchestrator.tls.CertificateAuthority;
+import io.matriarch.orchestrator.tls.InstanceCertificates;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.NewerConfiguration;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.orchestrator.secret.SystemPasswords;
-import io.matriarch.orchestrator.secret.SecretRevisions;
-import io.matriarch.orchestrator.tls.CertificateAuthority;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.NewerConfiguration;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -59,7 +58,10 @@ public final class ConfigurationGuard {
     }
 
     private ConfigurationGuard(
-            SecretStore secrets, JournalStates history, InstantSource clock, Optional<InstanceCertificates> certificates) {
+            SecretStore secrets,
+            JournalStates history,
+            InstantSource clock,
+            Optional<InstanceCertificates> certificates) {
         this.certificates = certificates;
         this.secrets = secrets;
         this.history = history;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.persistence.secret.SecretNames;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.NewerConfiguration;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.etcd.EtcdSecrets;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.orchestrator.secret.SecretRevisions;
+import io.matriarch.persistence.secret.SecretNames;
+import io.matriarch.protocol.etcd.EtcdAccess;
+import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.NewerConfiguration;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

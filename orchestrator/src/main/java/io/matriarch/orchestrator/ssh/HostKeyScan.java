@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import com.hierynomus.sshj.userauth.certificate.Certificate;
 import java.io.IOException;
 import java.nio.file.Files;

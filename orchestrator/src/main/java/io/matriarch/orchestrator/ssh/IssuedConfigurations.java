@@ -1,21 +1,17 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import com.google.common.hash.Hashing;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.InstanceId;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -45,7 +41,9 @@ final class IssuedConfigurations {
      * @param removed makes it a new issue, so that an older journal does not start a removed instance again
      */
     AgentConfig issue(AgentConfig config, NodeProfile profile, boolean removed) {
-        var digest = Hashing.sha256().hashString(ProtocolJson.write(config) + removed, StandardCharsets.UTF_8).toString();
+        var digest = Hashing.sha256()
+                .hashString(ProtocolJson.write(config) + removed, StandardCharsets.UTF_8)
+                .toString();
         var last = last(config.instance());
         if (last.isPresent() && last.get().digest().equals(digest)) {
             return config.issued(last.get().at());

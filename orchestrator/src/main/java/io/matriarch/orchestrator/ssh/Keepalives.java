@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.etcd.runtime.Pause;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

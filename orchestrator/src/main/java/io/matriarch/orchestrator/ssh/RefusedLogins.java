@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.ssh;
 
-
-import io.matriarch.orchestrator.node.NodeConnector;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.orchestrator.node.NodeConnector;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

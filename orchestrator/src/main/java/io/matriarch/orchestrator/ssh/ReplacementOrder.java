@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.Map;

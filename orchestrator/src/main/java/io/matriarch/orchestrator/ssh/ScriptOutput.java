@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import java.util.Optional;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.protocol.postgres.Secret;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,24 +1,23 @@
 package io.matriarch.orchestrator.ssh;
 
-
-import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.orchestrator.host.HostPrograms;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.orchestrator.node.NodeConnector;
-import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.agent.ReportDeltas;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.orchestrator.backup.RepositoryHosts;
 import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.etcd.runtime.RandomIds;
 import io.matriarch.etcd.runtime.TcpProbe;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.orchestrator.backup.RepositoryHosts;
+import io.matriarch.orchestrator.etcd.EtcdSettings;
+import io.matriarch.orchestrator.host.HostPrograms;
+import io.matriarch.orchestrator.node.NodeConnector;
+import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.ReportDeltas;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 
 /** Why an SSH connection or a call over it has failed. All errors of sshj are translated into this. */

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.orchestrator.handover.HandoverFailure;
 import io.matriarch.orchestrator.handover.HandoverHosts;
 import io.matriarch.orchestrator.handover.ServerSoftware;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.host.HostPrograms;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.state.HostEligibility;
 import java.time.Duration;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.ssh;
 
-import io.matriarch.orchestrator.tls.TlsRefresh;
-
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.orchestrator.node.NodeConnector.Link;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.ssh.AgentChannel.Inbound;
+import io.matriarch.orchestrator.tls.TlsRefresh;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.etcd.runtime.Deadline;
-import io.matriarch.orchestrator.ssh.AgentChannel.Inbound;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

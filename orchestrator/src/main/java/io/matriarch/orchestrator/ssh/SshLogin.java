@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import com.hierynomus.sshj.userauth.agent.AgentProxy;
 import com.hierynomus.sshj.userauth.agent.AuthAgent;
 import com.hierynomus.sshj.userauth.agent.UnixSocketAgentConnection;

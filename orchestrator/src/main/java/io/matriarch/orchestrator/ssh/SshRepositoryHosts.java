@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.ssh;
 
-
-import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.backup.Retention;
 import io.matriarch.orchestrator.backup.RepositoryHosts;
+import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.protocol.backup.Retention;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.ssh;
 
-
+import io.matriarch.core.time.Ticker;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.time.Ticker;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.ssh;
 
-
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.value.Withers;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import java.io.IOException;
 import java.nio.file.Files;

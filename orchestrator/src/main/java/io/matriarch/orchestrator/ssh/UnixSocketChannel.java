@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import java.util.concurrent.CompletableFuture;
 import net.schmizz.sshj.common.SSHException;
 import net.schmizz.sshj.common.SSHPacket;

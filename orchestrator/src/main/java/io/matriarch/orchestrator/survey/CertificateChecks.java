@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.matriarch.orchestrator.survey;
 
-
+import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.orchestrator.survey.HostSpec.EtcdPorts;
 import io.matriarch.orchestrator.survey.HostSpec.SshOptions;
 import io.matriarch.orchestrator.yaml.YamlNode;
@@ -8,10 +8,9 @@ import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;
 import io.matriarch.orchestrator.yaml.YamlReader;
 import io.matriarch.orchestrator.yaml.YamlReading;
-import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.etcd.EtcdUrls;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.etcd.runtime.HostAliases;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

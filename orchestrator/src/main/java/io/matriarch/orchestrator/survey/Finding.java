@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import java.util.List;
 import java.util.Optional;
 

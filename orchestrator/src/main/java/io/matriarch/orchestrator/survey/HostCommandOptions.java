@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

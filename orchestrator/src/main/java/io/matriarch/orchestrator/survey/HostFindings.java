@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import java.util.Locale;
 import java.util.Optional;
 

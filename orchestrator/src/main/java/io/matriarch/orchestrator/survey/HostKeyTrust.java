@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import io.matriarch.orchestrator.ssh.HostKeyScan;
 import io.matriarch.orchestrator.ssh.HostKeyScan.HostKey;
 import io.matriarch.orchestrator.ssh.HostKeyScan.Result;

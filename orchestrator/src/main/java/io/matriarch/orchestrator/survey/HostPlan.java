@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -55,8 +54,9 @@ public record HostPlan(List<PrepareStep> steps, List<Finding> findings) {
 
     public List<String> packages() {
         return steps.stream()
-                .flatMap(step ->
-                        step instanceof PrepareStep.InstallPackages install ? install.packages().stream() : Stream.empty())
+                .flatMap(step -> step instanceof PrepareStep.InstallPackages install
+                        ? install.packages().stream()
+                        : Stream.empty())
                 .toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import io.matriarch.protocol.backup.TestedVersions;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.survey;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.HostNames;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.List;
 import java.util.Optional;

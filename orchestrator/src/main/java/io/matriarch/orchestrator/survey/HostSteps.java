@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import java.util.List;
 
 /** Steps that run on one host in one login, in this order. */

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.etcd.EtcdUrls;

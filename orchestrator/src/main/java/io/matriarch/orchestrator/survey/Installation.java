@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.survey;
 
-
+import io.matriarch.etcd.admin.EtcdClientFiles;
 import io.matriarch.orchestrator.config.ConfigLoader;
 import io.matriarch.orchestrator.config.ConfigReading;
 import io.matriarch.orchestrator.config.MatriarchConfig;
-import io.matriarch.etcd.admin.EtcdClientFiles;
 import io.matriarch.orchestrator.ssh.SshAccess;
 import io.matriarch.orchestrator.ssh.SshSettings;
 import java.io.IOException;

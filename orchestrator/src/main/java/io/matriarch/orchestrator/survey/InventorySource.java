@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import io.matriarch.orchestrator.inventory.Inventory;
 
 /** An accepted inventory with the text that it was read from. */

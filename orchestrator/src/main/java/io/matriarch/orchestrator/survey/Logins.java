@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.survey;
 
-
-import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.orchestrator.ssh.ShellSession;
 import io.matriarch.orchestrator.ssh.ShellSession.Connection;
 import io.matriarch.orchestrator.ssh.ShellSession.Login;
 import io.matriarch.orchestrator.ssh.SshAccess;
 import io.matriarch.orchestrator.ssh.SshSettings;
+import io.matriarch.protocol.id.NodeAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +25,8 @@ import java.util.stream.Stream;
  * @param acceptedKeys the administrator's key that each host has accepted. It is tried first, because sshd blocks a
  *     source after a few refused logins
  */
-public record Logins(SshSettings orchestrator, HostCommandOptions options, Account operator, Map<NodeAddress, Path> acceptedKeys) {
+public record Logins(
+        SshSettings orchestrator, HostCommandOptions options, Account operator, Map<NodeAddress, Path> acceptedKeys) {
 
     public static final Duration PROBE_TIMEOUT = Duration.ofMinutes(2);
 

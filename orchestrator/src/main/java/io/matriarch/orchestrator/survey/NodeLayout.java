@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.survey;
 
-
 import io.matriarch.orchestrator.config.MatriarchConfig;
+import io.matriarch.orchestrator.ssh.AgentUnit;
 import io.matriarch.orchestrator.survey.HostSpec.Instance;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.orchestrator.ssh.AgentUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

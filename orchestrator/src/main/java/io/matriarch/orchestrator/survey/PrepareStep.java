@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.survey;
 
-
-import io.matriarch.orchestrator.survey.Finding.Severity;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.orchestrator.ssh.AgentUnit.RootFile;
 import io.matriarch.orchestrator.ssh.ShellSession;
+import io.matriarch.orchestrator.survey.Finding.Severity;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.sidecar.SidecarSettings;
 import java.util.Optional;

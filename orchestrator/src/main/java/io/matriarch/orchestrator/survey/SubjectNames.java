@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;

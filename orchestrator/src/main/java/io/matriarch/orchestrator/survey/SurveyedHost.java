@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 /** What a host should run, and what it has. */
 public record SurveyedHost(HostSpec spec, HostFacts facts) {
 

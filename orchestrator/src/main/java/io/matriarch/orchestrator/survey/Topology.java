@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.survey;
 
-
+import io.matriarch.orchestrator.inventory.DefaultBackups;
+import io.matriarch.orchestrator.inventory.Inventory;
 import io.matriarch.orchestrator.survey.HostSpec.Instance;
 import io.matriarch.orchestrator.survey.HostSpec.SshOptions;
-import io.matriarch.orchestrator.inventory.Inventory;
-import io.matriarch.orchestrator.inventory.DefaultBackups;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

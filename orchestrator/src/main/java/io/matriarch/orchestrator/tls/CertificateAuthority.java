@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.tls;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Require;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

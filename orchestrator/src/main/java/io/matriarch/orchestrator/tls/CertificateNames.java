@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.tls;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.HostNames;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.sidecar.DnsSpec;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.HostNames;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.tls;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.member.TlsConfig;
 import io.matriarch.protocol.member.TlsConfig.Mode;
 import io.matriarch.protocol.member.TlsConfig.Offer;
 import io.matriarch.protocol.report.TlsReport;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.Collections;
 import java.util.List;

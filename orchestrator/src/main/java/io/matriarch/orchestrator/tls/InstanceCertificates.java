@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.tls;
 
-
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.member.TlsConfig;
-import io.matriarch.protocol.member.TlsConfig.Certificate;
-import io.matriarch.protocol.report.TlsReport;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.TlsConfig;
+import io.matriarch.protocol.member.TlsConfig.Certificate;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.TlsReport;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -170,7 +169,8 @@ public final class InstanceCertificates {
     }
 
     private Optional<Stored> stored(InstanceId instance) {
-        return secrets.get(instance.cluster(), name(instance)).map(json -> ProtocolJson.read(json.value(), Stored.class));
+        return secrets.get(instance.cluster(), name(instance))
+                .map(json -> ProtocolJson.read(json.value(), Stored.class));
     }
 
     private void store(InstanceId instance, Stored stored) {

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.tls;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import java.time.Duration;
 import java.time.Instant;

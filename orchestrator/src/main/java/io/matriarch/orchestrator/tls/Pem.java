@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.tls;
 
-
 import io.matriarch.etcd.pem.PrivateKeys;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Require;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringWriter;

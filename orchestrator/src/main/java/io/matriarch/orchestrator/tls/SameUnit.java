@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.tls;
 
-
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;

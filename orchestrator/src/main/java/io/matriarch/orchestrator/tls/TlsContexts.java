@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.tls;
 
-
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.tls;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.TlsReport;

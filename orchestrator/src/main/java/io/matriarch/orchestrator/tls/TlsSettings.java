@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.tls;
 
-
 import io.matriarch.persistence.secret.InstallationSecrets;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;

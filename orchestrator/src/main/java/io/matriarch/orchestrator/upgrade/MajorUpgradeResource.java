@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.upgrade;
 
-
 import akka.http.javadsl.model.HttpResponse;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.operation.AffectedClusters;
 import io.matriarch.orchestrator.operation.CommandResource;
+import io.matriarch.orchestrator.request.DryRunRequest;
+import io.matriarch.orchestrator.request.MajorUpgradeRequest;
+import io.matriarch.orchestrator.request.RequestLimits;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
 import io.matriarch.orchestrator.route.Parameters;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.DryRunRequest;
-import io.matriarch.orchestrator.request.MajorUpgradeRequest;
-import io.matriarch.orchestrator.request.RequestLimits;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -62,8 +61,7 @@ public final class MajorUpgradeResource {
                 .handle((views, failure) -> failure == null
                         ? dependents(call, views)
                         : List.of("it could not be checked whether standby clusters stream from this one"))
-                .thenCompose(warnings -> commands.execute(
-                                _ -> start, plan -> plan.with(List.of(), List.of(), warnings))
+                .thenCompose(warnings -> commands.execute(_ -> start, plan -> plan.with(List.of(), List.of(), warnings))
                         .handle(call));
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.protocol.postgres.AccessRule.Line;
 import io.matriarch.protocol.sidecar.HostLine;
 import java.net.InetAddress;

@@ -1,13 +1,11 @@
 package io.matriarch.orchestrator.variable;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.util.List;
-import java.util.Optional;
 
 /** Changed copies of a {@link DeclaredCluster}, and whether its cluster exists already. */
 public final class Declarations {
@@ -16,11 +14,12 @@ public final class Declarations {
 
     public static DeclaredCluster with(DeclaredCluster declared, ClusterSettings settings) {
         return declared.withSpec(new ClusterSpec(
-                        declared.spec().name(), settings, declared.spec().instances()));
+                declared.spec().name(), settings, declared.spec().instances()));
     }
 
     public static DeclaredCluster with(DeclaredCluster declared, List<InstanceSpec> instances) {
-        return declared.withSpec(new ClusterSpec(declared.spec().name(), declared.spec().settings(), instances));
+        return declared.withSpec(
+                new ClusterSpec(declared.spec().name(), declared.spec().settings(), instances));
     }
 
     public static boolean exists(ClusterState state) {

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.yaml.YamlNode;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.etcd.EtcdSecrets;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.value.Withers;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.orchestrator.yaml.YamlNode.Mapping;

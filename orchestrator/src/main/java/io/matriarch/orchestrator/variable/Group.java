@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.variable.Group.Membership;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.variable;
 
-
+import io.matriarch.core.text.SpellingSuggestion;
 import io.matriarch.orchestrator.variable.Group.Membership;
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
-import io.matriarch.core.text.SpellingSuggestion;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.variable;
 
-
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.etcd.EtcdUrls;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.etcd.EtcdUrls;
-import io.matriarch.protocol.spec.HostNames;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.sidecar.DnsSpec;
 import io.matriarch.protocol.sidecar.HostLine;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.HostNames;
+import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Collections;
@@ -189,7 +188,8 @@ public final class HostAddresses {
                         sidecars.dns().flatMap(DnsSpec::fixed))
                 .flatMap(Optional::stream)
                 .map(NodeAddress::value);
-        var rules = Stream.of(settings.databaseSettings().access(), sidecars.pooler().flatMap(PoolerSpec::access))
+        var rules = Stream.of(
+                        settings.databaseSettings().access(), sidecars.pooler().flatMap(PoolerSpec::access))
                 .flatMap(Optional::stream)
                 .flatMap(access -> access.rules().stream())
                 .flatMap(rule -> rule.lines().stream())

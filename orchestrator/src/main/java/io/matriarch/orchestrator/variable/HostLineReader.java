@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.sidecar.HostLine;
 import java.util.ArrayList;

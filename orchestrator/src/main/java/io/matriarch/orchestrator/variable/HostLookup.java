@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.variable;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

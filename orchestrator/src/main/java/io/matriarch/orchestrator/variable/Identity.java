@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.variable.Group.Membership;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;

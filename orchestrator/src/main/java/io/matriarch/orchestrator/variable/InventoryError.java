@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 /**
  * One error in an inventory.
  *

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.variable;
 
-
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,7 +23,8 @@ public record InventoryKey(
         String meaning,
         Optional<Function<ClusterSettings, String>> shown,
         Optional<Function<ClusterSettings, Object>> compared,
-        boolean fixed) implements InventoryKeyBuilder.With {
+        boolean fixed)
+        implements InventoryKeyBuilder.With {
 
     /** Where a key may have different values. */
     public enum Scope {

@@ -1,34 +1,33 @@
 package io.matriarch.orchestrator.variable;
 
-
-import static io.matriarch.orchestrator.variable.InventoryKey.key;
 import static io.matriarch.orchestrator.variable.InventoryKey.Scope.CLUSTER;
 import static io.matriarch.orchestrator.variable.InventoryKey.Scope.CLUSTER_OR_HOST;
 import static io.matriarch.orchestrator.variable.InventoryKey.Scope.HOST;
 import static io.matriarch.orchestrator.variable.InventoryKey.Scope.SAME_ON_ALL_HOSTS;
+import static io.matriarch.orchestrator.variable.InventoryKey.key;
 
 import io.matriarch.core.failover.FailoverDelay;
 import io.matriarch.orchestrator.variable.InventoryKey.Parser;
 import io.matriarch.orchestrator.variable.InventoryKey.Scalar;
 import io.matriarch.orchestrator.variable.InventoryKey.Scope;
-import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.spec.LdapAccount;
-import io.matriarch.protocol.etcd.EtcdSecrets;
-import io.matriarch.protocol.postgres.AccessSpec;
 import io.matriarch.protocol.backup.BackupOptions;
 import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.DnsSpec;
+import io.matriarch.protocol.etcd.EtcdSecrets;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.AccessSpec;
 import io.matriarch.protocol.postgres.PendingDrop;
-import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.sidecar.LogsSpec;
-import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.sidecar.PoolMode;
-import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.sidecar.BalancerSpec;
+import io.matriarch.protocol.sidecar.DnsSpec;
+import io.matriarch.protocol.sidecar.LogsSpec;
+import io.matriarch.protocol.sidecar.MetricsSpec;
+import io.matriarch.protocol.sidecar.PoolMode;
+import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.LdapAccount;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -260,14 +259,16 @@ public final class InventoryKeys {
                         SAME_ON_ALL_HOSTS,
                         "replicator",
                         "Role for replication, clones and rewinds.")
-                .shownAs(settings -> settings.databaseSettings().replicationRole().value())
+                .shownAs(settings ->
+                        settings.databaseSettings().replicationRole().value())
                 .fixedAtBuild());
         declare(key(
                         "pg_conf",
                         CLUSTER,
                         "oltp.yml",
                         "Tuning template: `oltp.yml`, `olap.yml`, `tiny.yml`, or `crit.yml`, which implies quorum mode.")
-                .shownAs(settings -> settings.databaseSettings().tuning().map(tuning -> TuningReader.template(tuning.kind())))
+                .shownAs(settings ->
+                        settings.databaseSettings().tuning().map(tuning -> TuningReader.template(tuning.kind())))
                 .comparedBy(settings -> settings.databaseSettings().tuning().map(TuningSpec::kind)));
         declare(key(
                         "pg_shared_buffer_ratio",

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.variable;
 
-
-import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
-import io.matriarch.orchestrator.variable.InventoryKey.Scope;
-import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.core.text.SpellingSuggestion;
+import io.matriarch.orchestrator.variable.InventoryKey.Scope;
+import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

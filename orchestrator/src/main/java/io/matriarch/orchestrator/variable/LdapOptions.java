@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import java.util.List;
 import java.util.TreeMap;
 

@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.spec.LdapAccount;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.LdapAccount;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;

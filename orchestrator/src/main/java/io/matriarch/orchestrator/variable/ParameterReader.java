@@ -1,7 +1,6 @@
 package io.matriarch.orchestrator.variable;
 
 import io.matriarch.orchestrator.yaml.Yaml11Integer;
-
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;
 import io.matriarch.protocol.postgres.FixedParameters;
 import java.util.Locale;

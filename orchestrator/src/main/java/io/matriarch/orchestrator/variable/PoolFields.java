@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.variable;
 
-
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec.PooledDatabase;

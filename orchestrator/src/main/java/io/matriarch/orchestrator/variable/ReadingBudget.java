@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 /**
  * Limits the work of reading one inventory. Through inheritance, a small file can give many hosts many groups or long
  * lists.

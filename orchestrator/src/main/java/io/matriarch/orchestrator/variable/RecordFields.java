@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.variable;
 
-
+import io.matriarch.core.text.SpellingSuggestion;
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
-import io.matriarch.core.text.SpellingSuggestion;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +51,8 @@ public final class RecordFields {
     }
 
     /** Opens options of pgBackRest, whose names may have its hyphens in place of underscores. */
-    public static Optional<RecordFields> ofOptions(TypedReader reader, Value value, String list, List<String> supported) {
+    public static Optional<RecordFields> ofOptions(
+            TypedReader reader, Value value, String list, List<String> supported) {
         if (!(value.node() instanceof Mapping mapping)) {
             return reader.refuse(value, "each item of %s must be a mapping".formatted(list));
         }
@@ -66,7 +66,12 @@ public final class RecordFields {
     }
 
     private static RecordFields open(
-            TypedReader reader, Value value, Mapping mapping, String list, List<String> supported, List<String> unsupported) {
+            TypedReader reader,
+            Value value,
+            Mapping mapping,
+            String list,
+            List<String> supported,
+            List<String> unsupported) {
         mapping.entries().forEach((field, node) -> {
             var key = list + "[]." + field;
             var at = value.field(field, node);
@@ -78,7 +83,8 @@ public final class RecordFields {
                                 at,
                                 () -> key + " is not supported in this version and is ignored");
             } else if (!supported.contains(field)) {
-                var known = Stream.concat(supported.stream(), unsupported.stream()).toList();
+                var known =
+                        Stream.concat(supported.stream(), unsupported.stream()).toList();
                 reader.findings().unknown(key, at, () -> SpellingSuggestion.of(field.toLowerCase(Locale.ROOT), known));
             }
         });
@@ -86,7 +92,8 @@ public final class RecordFields {
     }
 
     /** Opens a record that has no name. */
-    public static Optional<RecordFields> ofMapping(TypedReader reader, Value value, String list, List<String> supported) {
+    public static Optional<RecordFields> ofMapping(
+            TypedReader reader, Value value, String list, List<String> supported) {
         if (!(value.node() instanceof Mapping mapping)) {
             return reader.refuse(value, "each item of %s must be a mapping".formatted(list));
         }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.yaml.YamlNode.Kind;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;
 import io.matriarch.protocol.postgres.TuningSpec;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.variable;
 
-import io.matriarch.orchestrator.yaml.Yaml11Integer;
-
 import io.matriarch.orchestrator.yaml.SecretReference;
 import io.matriarch.orchestrator.yaml.SecretSource;
+import io.matriarch.orchestrator.yaml.Yaml11Integer;
 import io.matriarch.orchestrator.yaml.YamlNode.Kind;
 import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;

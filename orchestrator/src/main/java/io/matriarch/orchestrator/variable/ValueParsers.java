@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.variable.InventoryKey.Parser;
 import io.matriarch.orchestrator.yaml.YamlNode;

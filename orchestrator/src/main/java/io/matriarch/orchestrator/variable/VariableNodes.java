@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.yaml.YamlNode;
 import java.util.AbstractMap;
 import java.util.AbstractSet;

@@ -1,14 +1,10 @@
 package io.matriarch.orchestrator.webhook;
 
-
 import com.google.common.hash.Hashing;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Require;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.Base64;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Signs requests by the Standard Webhooks scheme, so that its libraries can verify them.
@@ -18,7 +14,6 @@ import javax.crypto.spec.SecretKeySpec;
 public record SigningKey(Secret secret) {
 
     public static final String RULE = "24 to 64 random bytes in base64, such as from: openssl rand -base64 32";
-
 
     /** @throws IllegalArgumentException if the secret breaks {@link #RULE} */
     public SigningKey {

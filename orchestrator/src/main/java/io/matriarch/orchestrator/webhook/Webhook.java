@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.webhook;
 
-
 import io.matriarch.orchestrator.event.EventTypes;
 import io.matriarch.persistence.projection.Subscriptions;
 import io.matriarch.protocol.id.ClusterName;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.webhook;
 
-
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.orchestrator.event.EventNarrator;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.persistence.projection.Subscriptions;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.orchestrator.event.EventNarrator;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;

@@ -1,12 +1,7 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.value.Is;
 
-
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.orchestrator.explain.DestructionBody;
 import io.matriarch.orchestrator.explain.PlanBody;
@@ -14,11 +9,12 @@ import io.matriarch.orchestrator.explain.Planned;
 import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * The result of an accepted command.
@@ -61,7 +57,8 @@ public record AnswerBody(
                 accepted.operation().map(OperationId::value),
                 accepted.sequence(),
                 accepted.events().stream()
-                        .<JsonNode>map(recorded -> AttributedEvent.addTo(EventBody.of(recorded.sequence(), recorded.event()), by))
+                        .<JsonNode>map(recorded ->
+                                AttributedEvent.addTo(EventBody.of(recorded.sequence(), recorded.event()), by))
                         .toList(),
                 accepted.warning());
     }

@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.explain.DestructionBody;
 import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.explain.Planned;
-import io.matriarch.core.observation.Timings;
-import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.inventory.PlanStep;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.value.Schema;
+import io.matriarch.orchestrator.variable.InventoryNotice;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Range;
+import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.value.Withers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -141,7 +140,11 @@ public record ApplyBody(
 
         public static Notice of(InventoryNotice notice) {
             return new Notice(
-                    EnumNames.kebab(notice.kind()), notice.path(), notice.line(), notice.sentence(), notice.suggestion());
+                    EnumNames.kebab(notice.kind()),
+                    notice.path(),
+                    notice.line(),
+                    notice.sentence(),
+                    notice.suggestion());
         }
     }
 

@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.backup.BackupType;
-
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.ArchiveReport.Backup;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Schema;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.ClusterName;
-
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.job.JobOperation;
-import io.matriarch.protocol.job.IntegrityState;
-import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.value.Schema;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.job.IntegrityState;
+import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

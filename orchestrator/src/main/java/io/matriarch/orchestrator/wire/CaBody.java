@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.wire;
 
-
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.value.Is;
+
 import io.matriarch.protocol.access.ApiRole;
-
-
 import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.List;

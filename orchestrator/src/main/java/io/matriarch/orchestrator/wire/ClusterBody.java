@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.id.InstanceId;
-
 
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.List;

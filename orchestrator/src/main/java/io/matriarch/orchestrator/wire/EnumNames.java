@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.wire;
 
-
 import java.util.Locale;
 
 /** Spells enum constants for the API. */

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.wire;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.persistence.audit.EventLog;

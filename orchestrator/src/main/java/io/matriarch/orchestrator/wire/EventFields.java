@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.wire;
+
 import io.matriarch.protocol.value.Matches;
 import io.matriarch.protocol.value.Range;
-
-
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.Optional;

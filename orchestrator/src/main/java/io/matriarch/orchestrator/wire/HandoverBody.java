@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.orchestrator.explain.DestructionBody;
 import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.explain.Planned;
-import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 

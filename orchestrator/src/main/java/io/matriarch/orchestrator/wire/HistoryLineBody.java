@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.wire;
 
-
+import io.matriarch.orchestrator.event.EventNarrator;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.value.Schema;
-import io.matriarch.orchestrator.event.EventNarrator;
 import java.time.Instant;
 import java.util.Optional;
 

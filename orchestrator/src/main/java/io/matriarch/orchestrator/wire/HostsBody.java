@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.ClusterName;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.explain.Planned;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.List;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.SlotReport;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
 import java.util.ArrayList;
 import java.util.List;

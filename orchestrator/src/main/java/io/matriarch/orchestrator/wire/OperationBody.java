@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.member.TaskKind;
-import io.matriarch.protocol.value.OneOf;
 
-
-import io.matriarch.protocol.state.Handover;
-import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.rollout.RestartScope;
+import io.matriarch.protocol.state.Handover;
 import io.matriarch.protocol.state.Removal;
 import io.matriarch.protocol.state.Rollout;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Schema;
-import io.matriarch.protocol.rollout.RestartScope;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -59,7 +58,10 @@ public record OperationBody(
 
     static OperationBody of(InstanceId instance, InstanceTask task) {
         return new OperationBody(
-                task.operation().value(), EnumNames.kebab(task.kind()), Optional.of(instance.value()), task.startedAt());
+                task.operation().value(),
+                EnumNames.kebab(task.kind()),
+                Optional.of(instance.value()),
+                task.startedAt());
     }
 
     static OperationBody of(Handover handover) {

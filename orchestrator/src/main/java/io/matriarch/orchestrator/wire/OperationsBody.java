@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Is;
-
-import io.matriarch.orchestrator.request.AbortRequest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.core.decision.OperationStatus;
 import io.matriarch.orchestrator.explain.OperationRequests;
+import io.matriarch.orchestrator.request.AbortRequest;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
 import java.time.Duration;
 import java.time.Instant;

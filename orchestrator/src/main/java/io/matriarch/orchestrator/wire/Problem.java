@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Range;
 
-
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +31,8 @@ public record Problem(
         String instance,
         String code,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Violation> errors,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> condition) implements ProblemBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> condition)
+        implements ProblemBuilder.With {
 
     public Problem {
         errors = List.copyOf(errors);

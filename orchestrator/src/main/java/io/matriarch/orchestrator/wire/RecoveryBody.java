@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.orchestrator.risk.BackupCopies;
-import io.matriarch.protocol.value.Schema;
 import io.matriarch.core.recovery.RestorableRange;
 import io.matriarch.core.recovery.RestorePlanner;
+import io.matriarch.orchestrator.risk.BackupCopies;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,24 +1,23 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.ClusterName;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.job.DrillHistory;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.core.job.DrillHistory;
+import io.matriarch.core.recovery.RestoreEstimate;
+import io.matriarch.core.recovery.RestorePlan;
 import io.matriarch.orchestrator.explain.DestructionBody;
 import io.matriarch.orchestrator.explain.PlanBody;
 import io.matriarch.orchestrator.explain.Planned;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.value.Schema;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.recovery.RestoreEstimate;
-import io.matriarch.core.recovery.RestorePlan;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.report.Condition;
-import io.matriarch.protocol.value.Schema;
-import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.report.Condition;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Range;
+import io.matriarch.protocol.value.Schema;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.wire;
 
-
 /** Makes a client's input safe to show in a message or log. */
 public final class SafeText {
 

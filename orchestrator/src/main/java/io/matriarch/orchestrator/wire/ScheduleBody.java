@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Is;
+
 import io.matriarch.protocol.id.ClusterName;
-
-
 import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.List;

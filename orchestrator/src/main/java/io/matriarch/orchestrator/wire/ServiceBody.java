@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Is;
-
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.LiveInputs;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.state.HostEligibility;
-import io.matriarch.protocol.value.Schema;
-import io.matriarch.protocol.sidecar.ServiceSpec;
 import io.matriarch.core.service.Routing;
 import io.matriarch.core.service.ServiceMembers;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.sidecar.ServiceSpec;
+import io.matriarch.protocol.state.HostEligibility;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.value.Is;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.value.OneOf;
-
 
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.site.SiteStatus;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.value.Schema;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRecord;
+import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteToken;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Schema;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.matriarch.orchestrator.wire;
+
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.value.Is;
-
-
 import io.matriarch.protocol.value.Schema;
 import java.util.List;
 

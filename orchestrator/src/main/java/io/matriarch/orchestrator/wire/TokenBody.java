@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.OneOf;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.value.Is;
+
+import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.id.ClusterName;
-
-
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.persistence.token.StoredToken;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.OneOf;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +31,8 @@ public record TokenBody(
         Instant expires,
         Optional<Instant> revoked,
         Optional<String> token,
-        Optional<String> warning) implements TokenBodyBuilder.With {
+        Optional<String> warning)
+        implements TokenBodyBuilder.With {
 
     public static TokenBody of(StoredToken token, Instant now) {
         return new TokenBody(

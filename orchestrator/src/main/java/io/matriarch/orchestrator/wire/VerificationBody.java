@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.wire;
-import io.matriarch.protocol.value.Range;
-import io.matriarch.protocol.value.Is;
-
 
 import io.matriarch.persistence.audit.Verification;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Is;
+import io.matriarch.protocol.value.Range;
 import io.matriarch.protocol.value.Schema;
 import java.util.List;
 

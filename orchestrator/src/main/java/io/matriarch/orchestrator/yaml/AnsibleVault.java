@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.yaml;
 
-
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.matriarch.orchestrator.yaml.SecretSource.Unavailable;

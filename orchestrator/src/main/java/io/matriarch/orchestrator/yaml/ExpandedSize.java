@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.yaml;
 
-
 import java.util.Optional;
 
 /** How much a part of a document holds once its aliases are expanded. */

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.yaml;
 
-
 import io.matriarch.orchestrator.yaml.YamlNode.Kind;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.yaml;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import java.util.Map;
 

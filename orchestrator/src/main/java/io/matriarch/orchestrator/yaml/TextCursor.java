@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.yaml;
 
-
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;

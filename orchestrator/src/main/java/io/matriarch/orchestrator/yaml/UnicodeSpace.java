@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.yaml;
 
-
 import io.matriarch.orchestrator.yaml.YamlReading.Flaw;
 import java.util.Optional;
 import java.util.regex.Pattern;

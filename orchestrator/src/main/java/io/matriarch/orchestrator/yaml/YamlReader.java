@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.yaml;
 
-
-import org.yaml.snakeyaml.reader.UnicodeReader;
-import java.io.IOException;
-import java.io.ByteArrayInputStream;
 import io.matriarch.orchestrator.yaml.YamlReading.Flaw;
 import io.matriarch.orchestrator.yaml.YamlReading.Malformed;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * Parses text into {@link YamlNode}s by Ansible's rules: {@code off} is false, {@code 010} is eight, {@code <<} merges.

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.yaml;
 
-
 import java.util.List;
 
 /** The result of parsing YAML. */

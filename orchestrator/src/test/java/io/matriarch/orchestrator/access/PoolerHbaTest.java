@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.access;
 
+import static io.matriarch.orchestrator.inventory.Inventories.orders;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.access.HbaLine;
+import io.matriarch.agent.access.HbaLine.Client;
 import io.matriarch.agent.access.PooledLogin;
 import io.matriarch.agent.access.PooledRole;
 import io.matriarch.agent.access.PoolerHba;
 import io.matriarch.agent.access.RoleCatalog;
 import io.matriarch.agent.access.RuleFiles;
-
-import static io.matriarch.orchestrator.inventory.Inventories.orders;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.agent.access.HbaLine.Client;
-import io.matriarch.agent.access.AccessRules;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -84,7 +83,8 @@ class PoolerHbaTest {
         assertThat(admits(spec, "app", "postgres", MEMBER)).isTrue();
         catalog = new RoleCatalog(mark, true, List.of(member("clerk", "staff")), List.of("app"));
         assertThat(admits(spec, "app", "postgres", MEMBER)).isFalse();
-        assertThat(ProtocolJson.read(ProtocolJson.write(catalog), RoleCatalog.class)).isEqualTo(catalog);
+        assertThat(ProtocolJson.read(ProtocolJson.write(catalog), RoleCatalog.class))
+                .isEqualTo(catalog);
     }
 
     @Test

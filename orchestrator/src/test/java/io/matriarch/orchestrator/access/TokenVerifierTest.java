@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.access;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.access.TokenVerifier.Lookup;
 import io.matriarch.orchestrator.access.TokenVerifier.Use;
+import io.matriarch.orchestrator.testing.FakeTokens;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.orchestrator.testing.FakeTokens;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,21 +1,15 @@
 package io.matriarch.orchestrator.agent;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.core.observation.Timings;
-import io.matriarch.orchestrator.inventory.Inventories;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.orchestrator.inventory.Inventories;
+import io.matriarch.orchestrator.testing.Roles;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.SharedWal;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -24,12 +18,17 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.DatabaseDetails;
 import io.matriarch.protocol.postgres.DatabaseDetails.LocaleProvider;
 import io.matriarch.protocol.postgres.RoleDetails;
 import io.matriarch.protocol.postgres.RoleDetails.Grant;
-import io.matriarch.orchestrator.testing.Roles;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -143,7 +142,8 @@ class AgentJsonTest {
                 Optional.of(List.of(
                         new Grant(new RoleName("team"), Optional.of(true), Optional.empty(), Optional.of(false)))));
 
-        assertThat(ProtocolJson.read(ProtocolJson.write(details), RoleDetails.class)).isEqualTo(details);
+        assertThat(ProtocolJson.read(ProtocolJson.write(details), RoleDetails.class))
+                .isEqualTo(details);
         assertThat(ProtocolJson.read("{\"parameters\":{}}", RoleDetails.class)).isEqualTo(RoleDetails.NONE);
         assertThat(ProtocolJson.read("{\"parameters\":{},\"extensionSchemas\":{}}", DatabaseDetails.class))
                 .isEqualTo(DatabaseDetails.NONE);

@@ -1,13 +1,13 @@
 package io.matriarch.orchestrator.apply;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -18,10 +18,9 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.orchestrator.testing.FakeClusters;
-import io.matriarch.core.testing.Scene;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

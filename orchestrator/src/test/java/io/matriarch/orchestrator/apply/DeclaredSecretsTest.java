@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.apply;
 
-
 import static io.matriarch.orchestrator.http.DecidingApi.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.http.DecidingApi;
 import io.matriarch.orchestrator.http.TestApi;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.orchestrator.secret.SecretRevisions;
 import io.matriarch.orchestrator.secret.UnusedSecrets;
 import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.orchestrator.testing.MemorySecrets;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,34 +1,33 @@
 package io.matriarch.orchestrator.apply;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
 import akka.util.ByteString;
 import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.etcd.runtime.RandomIds;
+import io.matriarch.etcd.testing.TestEtcd;
 import io.matriarch.orchestrator.etcd.EtcdChanges;
 import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.orchestrator.etcd.ServerEtcd;
-import io.matriarch.orchestrator.route.Call;
-import io.matriarch.orchestrator.route.Contract;
-import io.matriarch.orchestrator.route.AsyncJournal;
-import io.matriarch.orchestrator.route.Login;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.route.AsyncJournal;
+import io.matriarch.orchestrator.route.Call;
+import io.matriarch.orchestrator.route.Contract;
+import io.matriarch.orchestrator.route.Login;
+import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.etcd.runtime.RandomIds;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.orchestrator.testing.FakeClusters;
-import io.matriarch.orchestrator.testing.MemorySecrets;
-import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.apply;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.sql.ScramVerifier;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.inventory.Inventories;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.state.ClusterState;
 import java.util.List;

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.postgres.BackedUpServers;
-import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.orchestrator.postgres.StoreServers;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ServerProcesses;
-import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.orchestrator.postgres.BackedUpServers;
+import io.matriarch.orchestrator.postgres.StoreServers;
+import io.matriarch.protocol.backup.BackupType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +105,8 @@ final class ArchiveStoresIT {
                 cluster.awaitArchived(1, cluster.commitAndSwitch());
             }
             Eventually.asserting(
-                    LocalServers.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file"));
+                    LocalServers.LIMIT,
+                    () -> assertThat(cluster.primary().log()).contains("dropped WAL file"));
             stores.sh("chmod 700 nfs");
             cluster.awaitArchived(2, cluster.commitAndSwitch());
         }
@@ -168,7 +168,8 @@ final class ArchiveStoresIT {
             signalArchiver(cluster, "CONT");
 
             Eventually.asserting(
-                    LocalServers.LIMIT, () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + first));
+                    LocalServers.LIMIT,
+                    () -> assertThat(cluster.primary().log()).contains("dropped WAL file '" + first));
         }
     }
 
@@ -226,7 +227,8 @@ final class ArchiveStoresIT {
             assertThat(pushers(cluster)).isNotEmpty();
 
             cluster.primary().server().observe(LocalServers.LOOK);
-            Eventually.asserting(LocalServers.LOOK, () -> assertThat(pushers(cluster)).isEmpty());
+            Eventually.asserting(
+                    LocalServers.LOOK, () -> assertThat(pushers(cluster)).isEmpty());
         }
     }
 

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.backup.Retention;
-import io.matriarch.protocol.backup.BackupOptions;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.backup.BackupOptions;
+import io.matriarch.protocol.backup.BackupSecrets;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.Retention;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

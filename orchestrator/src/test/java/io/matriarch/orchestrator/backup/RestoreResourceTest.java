@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.value.NameList;
 import io.matriarch.protocol.leadership.DurabilityReport;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.value.NameList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.http.TestApi;

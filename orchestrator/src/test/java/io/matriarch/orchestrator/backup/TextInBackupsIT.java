@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.backup;
 
-import io.matriarch.agent.backup.BackrestFiles;
-
 import static io.matriarch.orchestrator.testing.SpecialText.SEED;
 import static io.matriarch.orchestrator.testing.SpecialText.accepted;
 import static io.matriarch.orchestrator.testing.SpecialText.assignment;
@@ -9,12 +7,13 @@ import static io.matriarch.orchestrator.testing.SpecialText.sh;
 import static io.matriarch.orchestrator.testing.SpecialText.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.backup.BackrestFiles;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.orchestrator.testing.SpecialText;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +66,8 @@ final class TextInBackupsIT {
             var files = new BackrestFiles(Home.below(directory, settings.instance(), List.of()));
             Files.writeString(
                     directory.resolve(i + ".conf"),
-                    files.render(settings, settings.cluster().sidecars().backups().orElseThrow(), directory));
+                    files.render(
+                            settings, settings.cluster().sidecars().backups().orElseThrow(), directory));
             script.append(assignment("DECLARED", passphrases.get(i))).append("""
                     echo %1$d | pgbackrest --config="$PWD/%1$d.conf" repo-put file
                     openssl enc -d -aes-256-cbc -md sha1 -pass env:DECLARED -in orders-1/backup/file 2>/dev/null || echo wrong
@@ -121,6 +121,8 @@ final class TextInBackupsIT {
                 new TreeMap<>(),
                 declared.backupSecrets(),
                 new TreeMap<>(),
-                Optional.empty(), Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

@@ -1,30 +1,29 @@
 package io.matriarch.orchestrator.catalog;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.agent.catalog.DatabasePlanner;
 import io.matriarch.agent.catalog.RolePlanner;
 import io.matriarch.agent.catalog.SessionSettings;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.agent.sql.ScramVerifier;
-import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.agent.slot.SlotPlanner;
 import io.matriarch.agent.slot.SlotPlanner.Slot;
+import io.matriarch.agent.sql.ScramVerifier;
+import io.matriarch.agent.sql.SqlStep;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.orchestrator.testing.Roles;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.DatabaseSpec;
-import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.spec.PatroniTags;
 import io.matriarch.protocol.postgres.RoleDetails;
 import io.matriarch.protocol.postgres.RoleDetails.Grant;
 import io.matriarch.protocol.postgres.RoleSpec;
-import io.matriarch.orchestrator.testing.Roles;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.spec.PatroniTags;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,11 +114,7 @@ class ConvergenceTest {
     void anotherPasswordIsSentAsAVerifierOnly() {
         var present = present(Optional.of(ScramVerifier.of("old")));
         var steps = RolePlanner.plan(
-                List.of(Roles.login(APP, 2)),
-                List.of(),
-                Map.of(APP, present),
-                Map.of(APP, new Secret("secret")),
-                15);
+                List.of(Roles.login(APP, 2)), List.of(), Map.of(APP, present), Map.of(APP, new Secret("secret")), 15);
         assertThat(statements(steps))
                 .singleElement()
                 .asString()
@@ -178,8 +173,8 @@ class ConvergenceTest {
                         declared, List.of(), Map.of(APP, member("dbrole_readonly", "old")), Map.of(), 15)))
                 .contains("REVOKE \"old\" FROM \"app\"")
                 .noneMatch(sql -> sql.startsWith("GRANT"));
-        assertThat(statements(RolePlanner.plan(
-                        declared, List.of(), Map.of(APP, member("dbrole_readonly")), Map.of(), 15)))
+        assertThat(statements(
+                        RolePlanner.plan(declared, List.of(), Map.of(APP, member("dbrole_readonly")), Map.of(), 15)))
                 .noneMatch(sql -> sql.startsWith("REVOKE"));
     }
 
@@ -225,8 +220,7 @@ class ConvergenceTest {
                 .roles();
     }
 
-    private static List<String> grants(
-            List<RoleSpec> declared, Map<RoleName, RolePlanner.Present> present, int major) {
+    private static List<String> grants(List<RoleSpec> declared, Map<RoleName, RolePlanner.Present> present, int major) {
         var there = new TreeMap<>(present);
         List.of("dbrole_readonly", "dbrole_readwrite", "dbrole_admin")
                 .forEach(role -> there.put(new RoleName(role), member()));
@@ -257,7 +251,18 @@ class ConvergenceTest {
 
     @Test
     void aDatabaseOfItsOwnEncodingComesFromThePristineTemplate() {
-        var spec = new DatabaseSpec(new DatabaseName("app"), Optional.of(APP), Optional.empty(), Optional.of("LATIN1"), Optional.of("C"), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
+        var spec = new DatabaseSpec(
+                new DatabaseName("app"),
+                Optional.of(APP),
+                Optional.empty(),
+                Optional.of("LATIN1"),
+                Optional.of("C"),
+                -1,
+                false,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
         assertThat(statements(DatabasePlanner.plan(spec, Map.of(), List.of(), 15)))
                 .containsExactly("CREATE DATABASE \"app\" OWNER \"app\" TEMPLATE \"template0\" ENCODING 'LATIN1'"
                         + " LC_COLLATE 'C' LC_CTYPE 'C' CONNECTION LIMIT -1");
@@ -265,7 +270,18 @@ class ConvergenceTest {
 
     @Test
     void aDatabaseThatIsThereIsOnlyAltered() {
-        var spec = new DatabaseSpec(new DatabaseName("app"), Optional.of(APP), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
+        var spec = new DatabaseSpec(
+                new DatabaseName("app"),
+                Optional.of(APP),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                -1,
+                false,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
         var there = new DatabasePlanner.Present(
                 new RoleName("postgres"),
                 5,

@@ -1,9 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.core.handover.HandoverProgress;
-
 import static io.matriarch.core.testing.Scene.CLUSTER;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,34 +17,37 @@ import akka.persistence.testkit.WriteEvents;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
 import akka.persistence.typed.PersistenceId;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.handover.HandoverProgress;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.RandomIds;
+import io.matriarch.orchestrator.testing.FakeLeaderKeys;
+import io.matriarch.orchestrator.testing.FakeNodes;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.BackupSchedule;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupSchedule;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.etcd.runtime.RandomIds;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.orchestrator.testing.FakeLeaderKeys;
-import io.matriarch.orchestrator.testing.FakeNodes;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.member.TaskKind;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -113,12 +112,13 @@ class ClusterActorTest {
                 .orElseThrow()
                 .at();
 
-        cluster.tell(new ClusterActor.Execute(CommandRequest.of(apply), Optional.empty(), answer.getRef(), Optional.of(then)));
+        cluster.tell(new ClusterActor.Execute(
+                CommandRequest.of(apply), Optional.empty(), answer.getRef(), Optional.of(then)));
         assertThat(answer.receiveMessage()).asString().contains("waited too long");
         assertThat(journal.persistedInStorage(PERSISTENCE_ID)).isEmpty();
 
-        cluster.tell(
-                new ClusterActor.Execute(CommandRequest.of(apply), Optional.empty(), answer.getRef(), Optional.of(then.plusSeconds(60))));
+        cluster.tell(new ClusterActor.Execute(
+                CommandRequest.of(apply), Optional.empty(), answer.getRef(), Optional.of(then.plusSeconds(60))));
         assertThat(answer.receiveMessage(java.time.Duration.ofSeconds(10))).isInstanceOf(CommandAnswer.Accepted.class);
     }
 
@@ -234,8 +234,8 @@ class ClusterActorTest {
         var times = new BackupSchedule(List.of(new BackupSchedule.Entry("0 1 * * *", BackupType.DIFF)));
         var settings = Scene.declaration().settings();
         events.add(new ClusterReconfigured(
-                settings.withPeriphery(
-                        settings.sidecars().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(times))))),
+                settings.withPeriphery(settings.sidecars()
+                        .withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(times))))),
                 java.time.Instant.parse("2026-01-02T00:00:00Z")));
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
         var ahead =

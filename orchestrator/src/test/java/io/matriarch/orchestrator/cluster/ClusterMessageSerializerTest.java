@@ -1,45 +1,44 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import static io.matriarch.core.testing.Scene.CLUSTER;
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.cluster.PlannedDecision;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.cluster.PlannedDecision;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.host.HostOrder;
+import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.host.HostOrder;
-import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.site.SiteRequest;
-import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.orchestrator.testing.FakeClusters;
-import io.matriarch.core.testing.Scene;
-import io.matriarch.orchestrator.testing.Sites;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +126,15 @@ class ClusterMessageSerializerTest {
         var by = Optional.of(new Attribution("alice", Optional.of("10.0.0.7"), Optional.empty()));
         kit.serializationTestKit()
                 .verifySerialization(
-                        new ClusterActor.Execute(new CommandRequest(command, new CommandRequest.Options(true, true, true, Optional.of(List.of("stops-cluster")))), by, probe.getRef(), Optional.of(Instant.EPOCH)), true);
+                        new ClusterActor.Execute(
+                                new CommandRequest(
+                                        command,
+                                        new CommandRequest.Options(
+                                                true, true, true, Optional.of(List.of("stops-cluster")))),
+                                by,
+                                probe.getRef(),
+                                Optional.of(Instant.EPOCH)),
+                        true);
     }
 
     @ParameterizedTest

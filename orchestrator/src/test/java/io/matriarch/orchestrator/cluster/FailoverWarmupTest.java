@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Objects;

@@ -1,8 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.handover.HandoverProgress;
-
 import static io.matriarch.core.testing.Scene.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +8,11 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
 import akka.persistence.testkit.PersistenceTestKitPlugin;
 import akka.persistence.typed.PersistenceId;
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.handover.HandoverProgress;
 import io.matriarch.core.site.SiteMessenger;
-import io.matriarch.etcd.runtime.RandomIds;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.RandomIds;
 import io.matriarch.orchestrator.testing.FakeLeaderKeys;
 import io.matriarch.orchestrator.testing.FakeNodes;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,10 +8,10 @@ import io.matriarch.core.failover.Assessment;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeEvent;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

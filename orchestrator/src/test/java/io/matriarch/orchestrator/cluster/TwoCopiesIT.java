@@ -1,9 +1,5 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.core.handover.HandoverProgress;
-
 import static io.matriarch.core.testing.Scene.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +11,16 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.core.handover.HandoverProgress;
 import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.RandomIds;
+import io.matriarch.orchestrator.testing.FakeLeaderKeys;
+import io.matriarch.orchestrator.testing.FakeNodes;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.JdbcJournalHead;
@@ -23,14 +28,8 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.etcd.runtime.RandomIds;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.orchestrator.testing.FakeLeaderKeys;
-import io.matriarch.orchestrator.testing.FakeNodes;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.state.Lifecycle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.config;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;

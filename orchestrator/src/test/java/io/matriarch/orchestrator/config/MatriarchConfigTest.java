@@ -1,10 +1,10 @@
 package io.matriarch.orchestrator.config;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.etcd.testing.TestAuthority;
 import io.matriarch.orchestrator.config.MatriarchConfig.Cluster;
 import io.matriarch.orchestrator.config.MatriarchConfig.Dns;
 import io.matriarch.orchestrator.config.MatriarchConfig.Etcd;
@@ -14,12 +14,11 @@ import io.matriarch.orchestrator.config.MatriarchConfig.Monitoring;
 import io.matriarch.orchestrator.config.MatriarchConfig.Node;
 import io.matriarch.orchestrator.config.MatriarchConfig.Postgres;
 import io.matriarch.orchestrator.config.MatriarchConfig.Ssh;
+import io.matriarch.orchestrator.tls.CertificateAuthority;
+import io.matriarch.orchestrator.tls.TlsSettings;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.etcd.testing.TestAuthority;
-import io.matriarch.orchestrator.tls.CertificateAuthority;
-import io.matriarch.orchestrator.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package io.matriarch.orchestrator.defaults;
 
+import static io.matriarch.orchestrator.inventory.Inventories.accepted;
+import static io.matriarch.orchestrator.inventory.Inventories.cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.core.failover.FailoverDelay;
 import io.matriarch.orchestrator.inventory.ApplyPlan;
 import io.matriarch.orchestrator.inventory.ApplyPlanTest;
 import io.matriarch.orchestrator.inventory.Inventories;
@@ -7,19 +12,13 @@ import io.matriarch.orchestrator.inventory.Inventory;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
 import io.matriarch.orchestrator.inventory.PlanStep;
-import io.matriarch.orchestrator.yaml.SecretSource;
-
-import static io.matriarch.orchestrator.inventory.Inventories.accepted;
-import static io.matriarch.orchestrator.inventory.Inventories.cluster;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.core.failover.FailoverDelay;
 import io.matriarch.orchestrator.variable.HostLookup;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.yaml.SecretSource;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

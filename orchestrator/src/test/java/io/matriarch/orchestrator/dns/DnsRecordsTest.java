@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.dns;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.sidecar.BalancerSpec;
 import io.matriarch.protocol.sidecar.DnsSpec;
 import io.matriarch.protocol.sidecar.DnsSpec.Target;
 import io.matriarch.protocol.sidecar.HostLine;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.ServiceSpec;
+import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.VirtualIpSpec;
-import io.matriarch.core.testing.Scene;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.dns;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.OptionalLong;

@@ -1,30 +1,29 @@
 package io.matriarch.orchestrator.dns;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
 import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.sidecar.BalancerSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.sidecar.HostLine;
-import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.sidecar.PoolMode;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -201,8 +200,8 @@ class ServiceDiscoveryTest {
                     new ClusterRegistered(
                             name,
                             ClusterSettings.defaults()
-                                    .withPeriphery(
-                                            SidecarSettings.NONE.withNames(name.equals(silent) ? NAMES : Optional.empty())),
+                                    .withPeriphery(SidecarSettings.NONE.withNames(
+                                            name.equals(silent) ? NAMES : Optional.empty())),
                             THEN),
                     added(name + "-1", "10.10.10.11"));
         }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.dns;
 
-
 import static io.matriarch.orchestrator.testing.SpecialText.SEED;
 import static io.matriarch.orchestrator.testing.SpecialText.accepted;
 import static io.matriarch.orchestrator.testing.SpecialText.sequence;
@@ -8,13 +7,13 @@ import static io.matriarch.orchestrator.testing.SpecialText.sh;
 import static io.matriarch.orchestrator.testing.SpecialText.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.etcd.runtime.FreePort;
 import io.matriarch.core.testing.Eventually;
 import io.matriarch.core.testing.Scene;
+import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.orchestrator.inventory.Inventories;
 import io.matriarch.orchestrator.testing.SpecialText;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.state.ClusterState;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.etcd;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.orchestrator.testing.MemorySecrets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import static io.matriarch.orchestrator.prepare.Hosts.problems;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.prepare.Hosts;
+import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates.Changes;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates.Member;
+import io.matriarch.orchestrator.prepare.Hosts;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.HostSteps;
 import io.matriarch.orchestrator.survey.PrepareStep;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.etcd.runtime.SecureRandoms;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

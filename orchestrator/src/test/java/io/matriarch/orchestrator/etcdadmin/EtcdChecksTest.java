@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.prepare.Hosts;
 import io.matriarch.orchestrator.etcdadmin.EtcdStatus.Answering;
 import io.matriarch.orchestrator.etcdadmin.EtcdStatus.Cluster;
+import io.matriarch.orchestrator.prepare.Hosts;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.prepare.Hosts;
 import io.matriarch.orchestrator.etcdadmin.EtcdMembership.Changes;
 import io.matriarch.orchestrator.etcdadmin.EtcdMembership.Member;
+import io.matriarch.orchestrator.prepare.Hosts;
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.SurveyedHost;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import static io.matriarch.orchestrator.prepare.Hosts.bare;
 import static io.matriarch.orchestrator.prepare.Hosts.declared;
 import static io.matriarch.orchestrator.prepare.Hosts.problems;
@@ -8,10 +7,10 @@ import static io.matriarch.orchestrator.prepare.Hosts.steps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.prepare.Hosts;
+import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.HostSpec.EtcdPorts;
 import io.matriarch.orchestrator.survey.HostSpec.SshOptions;
-import io.matriarch.orchestrator.survey.HostPlan;
 import io.matriarch.orchestrator.survey.Topology;
 import java.util.List;
 import java.util.Map;

@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.host.FleetHost;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.etcd.runtime.HostAliases;
-import io.matriarch.core.testing.Scene;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;

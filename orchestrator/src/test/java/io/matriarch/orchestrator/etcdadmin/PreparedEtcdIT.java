@@ -1,39 +1,38 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.admin.ClusterLogin;
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.admin.EtcdClientFiles;
+import io.matriarch.etcd.admin.LoginFiles;
+import io.matriarch.etcd.client.EtcdAdmission;
+import io.matriarch.etcd.lease.EtcdLeaderLease;
+import io.matriarch.etcd.lease.EtcdLock;
+import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.etcd.runtime.SecureRandoms;
+import io.matriarch.etcd.vip.EtcdVirtualIpKey;
 import io.matriarch.orchestrator.etcd.EtcdSettings;
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.prepare.Hosts;
-import io.matriarch.orchestrator.survey.InventorySource;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates.Member;
+import io.matriarch.orchestrator.prepare.Hosts;
 import io.matriarch.orchestrator.survey.Account;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostScripts;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.HttpCall;
 import io.matriarch.orchestrator.survey.Installation;
-import io.matriarch.orchestrator.survey.HostScripts;
+import io.matriarch.orchestrator.survey.InventorySource;
 import io.matriarch.orchestrator.survey.PrepareStep;
 import io.matriarch.orchestrator.survey.Topology;
-import io.matriarch.etcd.vip.EtcdVirtualIpKey;
-import io.matriarch.etcd.client.EtcdAdmission;
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.etcd.admin.EtcdClientFiles;
-import io.matriarch.etcd.lease.EtcdLeaderLease;
-import io.matriarch.etcd.lease.EtcdLock;
-import io.matriarch.etcd.admin.ClusterLogin;
-import io.matriarch.etcd.admin.LoginFiles;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.etcd.runtime.FreePort;
-import io.matriarch.etcd.runtime.SecureRandoms;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.orchestrator.testing.MemorySecrets;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -448,7 +447,8 @@ final class PreparedEtcdIT {
                 Files.readAttributes(root, PosixFileAttributes.class).group().getName();
         for (var step : changes.hosts().getFirst().steps()) {
             var secret = (PrepareStep.WriteSecret) step;
-            var here = new PrepareStep.WriteSecret(local(secret.path()).toString(), group, secret.mode(), secret.text());
+            var here =
+                    new PrepareStep.WriteSecret(local(secret.path()).toString(), group, secret.mode(), secret.text());
             sh(HostScripts.WRITE_SECRET, secret.text().value(), here.arguments().stream());
         }
         for (var client : changes.clients().entrySet()) {

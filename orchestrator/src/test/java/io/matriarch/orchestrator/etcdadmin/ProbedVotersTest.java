@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.core.host.EtcdHosts;
-import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.protocol.etcd.EtcdAccess;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.core.testing.Scene;
+import io.matriarch.etcd.client.EtcdConnection;
+import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.protocol.etcd.EtcdAccess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.event;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.TaskKind;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

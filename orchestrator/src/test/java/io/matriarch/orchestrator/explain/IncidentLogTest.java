@@ -1,33 +1,32 @@
 package io.matriarch.orchestrator.explain;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.matriarch.core.testing.Scene;
+import io.matriarch.orchestrator.testing.Failures;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.serialization.EventJson;
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.leadership.LogPosition;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
+import io.matriarch.protocol.disk.DiskStep;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.LogPosition;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.Rebuild;
-import io.matriarch.protocol.disk.DiskStep;
-import io.matriarch.orchestrator.testing.Failures;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.explain;
 
-
 import io.matriarch.orchestrator.defaults.ChangedDefault;
 import io.matriarch.orchestrator.defaults.ChangedDefaults;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.TreeMap;
 import java.util.stream.Collectors;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-
 import static io.matriarch.orchestrator.testing.Sites.EAST;
 import static io.matriarch.orchestrator.testing.Sites.TOKEN;
 import static io.matriarch.orchestrator.testing.Sites.WEST;
@@ -12,6 +11,7 @@ import static io.matriarch.orchestrator.testing.Sites.started;
 import static io.matriarch.orchestrator.testing.Sites.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
@@ -21,7 +21,6 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch.Phase;
-import io.matriarch.orchestrator.testing.Sites;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.explain;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ModelCluster;
+import io.matriarch.orchestrator.testing.Failures;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
-import io.matriarch.orchestrator.testing.Failures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,20 +1,19 @@
 package io.matriarch.orchestrator.explain;
 
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.orchestrator.testing.Failures;
 import io.matriarch.persistence.serialization.EventJson;
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.PolicyDecision;
-import io.matriarch.orchestrator.testing.Failures;
-import io.matriarch.core.testing.Scene;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

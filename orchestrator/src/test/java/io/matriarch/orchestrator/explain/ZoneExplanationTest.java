@@ -1,8 +1,5 @@
 package io.matriarch.orchestrator.explain;
 
-import io.matriarch.orchestrator.risk.Risk;
-import io.matriarch.orchestrator.risk.RiskAssessment;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,14 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.LiveInputs;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.orchestrator.risk.Risk;
+import io.matriarch.orchestrator.risk.RiskAssessment;
+import io.matriarch.orchestrator.testing.Failures;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.ZonePolicy;
-import io.matriarch.orchestrator.testing.Failures;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,23 +1,22 @@
 package io.matriarch.orchestrator.extension;
 
-import io.matriarch.agent.extension.Apt;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.extension.Apt;
 import io.matriarch.agent.extension.ExtensionInstaller;
-import io.matriarch.agent.server.LocalServers;
-import io.matriarch.agent.server.LocalPostgres;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postmaster.Programs;
+import io.matriarch.agent.server.LocalPostgres;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.handover;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,15 +10,15 @@ import io.matriarch.orchestrator.handover.HostSurvey.Role;
 import io.matriarch.orchestrator.handover.HostSurvey.Slot;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.member.MemberNames;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.postgres.SslMode;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.SslMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

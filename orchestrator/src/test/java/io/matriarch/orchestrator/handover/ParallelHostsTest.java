@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.handover;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.core.testing.Scene;
+import io.matriarch.orchestrator.node.NodeProfile;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.handover;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.handover.HandoverProgress;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdReply;
-import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.handover.HandoverKind;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
+import io.matriarch.protocol.handover.HandoverKind;
 import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.orchestrator.testing.MemorySecrets;
-import io.matriarch.core.testing.Scene;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.host;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.host.HostRequest;
-import io.matriarch.orchestrator.testing.FakeClusters;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -137,8 +136,7 @@ final class HostResourceTest {
     }
 
     private Stream<ClusterCommand.Host> queued() {
-        return api.clusters.carriedOut().stream()
-                .map(ClusterCommand.Host.class::cast);
+        return api.clusters.carriedOut().stream().map(ClusterCommand.Host.class::cast);
     }
 
     private static boolean isForced(ClusterCommand.Host command) {

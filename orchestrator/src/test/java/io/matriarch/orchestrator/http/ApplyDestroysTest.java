@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import static io.matriarch.orchestrator.http.DecidingApi.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.orchestrator.backup.RepositoryHosts;
 import io.matriarch.persistence.secret.SecretNames;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.orchestrator.backup.RepositoryHosts;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

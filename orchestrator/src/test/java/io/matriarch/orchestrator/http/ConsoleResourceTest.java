@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

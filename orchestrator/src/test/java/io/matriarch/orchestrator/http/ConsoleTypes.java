@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

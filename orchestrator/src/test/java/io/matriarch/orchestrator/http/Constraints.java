@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.protocol.value.Default;
 import io.matriarch.protocol.value.Matches;

@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.orchestrator.host.EtcdVoters;
 import io.matriarch.orchestrator.host.HostPrograms;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 

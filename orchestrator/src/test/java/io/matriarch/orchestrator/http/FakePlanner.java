@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.http;
 
-
 import io.matriarch.orchestrator.handover.HandoverPlanner;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.SortedMap;
 

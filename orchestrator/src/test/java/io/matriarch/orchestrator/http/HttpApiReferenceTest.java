@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import static io.matriarch.orchestrator.testing.GeneratedPage.head;
 import static io.matriarch.orchestrator.testing.GeneratedPage.prose;
 import static io.matriarch.orchestrator.testing.GeneratedPage.row;

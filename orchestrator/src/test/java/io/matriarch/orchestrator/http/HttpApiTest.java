@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.orchestrator.http.TestApi.Reply;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -412,7 +411,8 @@ class HttpApiTest {
         assertThatThrownBy(() -> new HttpSettings("0.0.0.0", 7400, Optional.empty(), false, List.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("matriarch.http.token");
-        assertThat(new HttpSettings("::1", 7400, Optional.empty(), false, List.of()).port()).isEqualTo(7400);
+        assertThat(new HttpSettings("::1", 7400, Optional.empty(), false, List.of()).port())
+                .isEqualTo(7400);
     }
 
     @Test

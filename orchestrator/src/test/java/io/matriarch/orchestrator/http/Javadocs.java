@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import com.sun.source.doctree.DocCommentTree;
 import com.sun.source.doctree.DocTree;
 import com.sun.source.doctree.LinkTree;

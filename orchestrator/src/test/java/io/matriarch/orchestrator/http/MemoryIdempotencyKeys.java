@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import io.matriarch.persistence.journal.IdempotencyKeys;
 import java.time.Instant;
 import java.util.LinkedHashMap;

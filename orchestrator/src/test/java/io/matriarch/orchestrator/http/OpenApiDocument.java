@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-import io.matriarch.orchestrator.route.RouteRules;
-
 import static io.matriarch.orchestrator.http.Schemas.described;
 
 import akka.http.javadsl.model.HttpMethods;
@@ -9,10 +7,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.orchestrator.request.NoBody;
 import io.matriarch.orchestrator.route.Parameter;
 import io.matriarch.orchestrator.route.Reply;
 import io.matriarch.orchestrator.route.Route;
-import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.route.RouteRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;

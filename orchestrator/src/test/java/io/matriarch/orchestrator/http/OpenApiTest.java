@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,18 +8,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.JobEvents.BranchOpened;
+import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.JobEvents.JobStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.orchestrator.testing.FakeClusters;
-import io.matriarch.orchestrator.testing.Sites;
+import io.matriarch.protocol.member.TaskKind;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

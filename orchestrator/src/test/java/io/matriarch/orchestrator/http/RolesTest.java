@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.orchestrator.testing.FakeClusters;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -1,17 +1,5 @@
 package io.matriarch.orchestrator.http;
 
-
-import io.matriarch.protocol.state.Rollout;
-import io.matriarch.protocol.sidecar.VirtualIpSpec;
-import io.matriarch.protocol.leadership.FailoverBlockedReason;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.protocol.sidecar.SidecarSettings;
-import io.matriarch.protocol.spec.InstanceOverrides;
-import io.matriarch.protocol.backup.PitrSource;
-import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.protocol.postgres.PendingDrop;
-import io.matriarch.protocol.state.JournalRecovery;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -21,8 +9,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import io.matriarch.orchestrator.wire.WireJson;
+import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.leadership.FailoverBlockedReason;
+import io.matriarch.protocol.postgres.PendingDrop;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.sidecar.VirtualIpSpec;
+import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.InstanceOverrides;
+import io.matriarch.protocol.state.JournalRecovery;
+import io.matriarch.protocol.state.Rollout;
 import io.matriarch.protocol.value.Is;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.wal.DiscardableWal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -120,8 +119,7 @@ final class Schemas {
 
     private ObjectNode reference(Class<?> type) {
         var declared = Optional.ofNullable(type.getAnnotation(Schema.class));
-        var name = declared.map(Schema::value)
-                .orElseGet(() -> REPLAYED + releasedName(type));
+        var name = declared.map(Schema::value).orElseGet(() -> REPLAYED + releasedName(type));
         var owner = names.putIfAbsent(name, type);
         if (owner == null) {
             named.put(name, definition(type, declared.isPresent() ? javadocs.of(type) : Javadocs.Prose.NONE));

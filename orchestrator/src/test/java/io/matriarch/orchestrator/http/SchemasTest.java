@@ -1,7 +1,4 @@
 package io.matriarch.orchestrator.http;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.value.Is;
-
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +13,8 @@ import com.networknt.schema.SpecificationVersion;
 import io.matriarch.orchestrator.wire.StateBody;
 import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.persistence.testing.SampleEvents;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Is;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

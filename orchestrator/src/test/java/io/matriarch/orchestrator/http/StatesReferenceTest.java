@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.http;
 
-
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.Condition.Code;
 import io.matriarch.orchestrator.testing.GeneratedPage;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
+import io.matriarch.protocol.report.Condition.Code;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.function.Function;
@@ -54,14 +53,14 @@ final class StatesReferenceTest {
             Unless the table names other values, a condition has the value `subject`, which names what it is about.
 
             %s""".formatted(
-                                rows(
-                                        ServerState.values(),
-                                        state -> state.name().toLowerCase(Locale.ROOT),
-                                        StatesReferenceTest::meaning),
-                                GeneratedPage.head("note", "meaning")
-                                        + rows(HealthCondition.values(), HealthCondition::words, StatesReferenceTest::meaning),
-                                GeneratedPage.head("code", "meaning")
-                                        + rows(Code.values(), Code::word, StatesReferenceTest::meaning)));
+                        rows(
+                                ServerState.values(),
+                                state -> state.name().toLowerCase(Locale.ROOT),
+                                StatesReferenceTest::meaning),
+                        GeneratedPage.head("note", "meaning")
+                                + rows(HealthCondition.values(), HealthCondition::words, StatesReferenceTest::meaning),
+                        GeneratedPage.head("code", "meaning")
+                                + rows(Code.values(), Code::word, StatesReferenceTest::meaning)));
     }
 
     private static <T> String rows(T[] all, Function<T, String> word, Function<T, String> meaning) {

@@ -1,21 +1,25 @@
 package io.matriarch.orchestrator.http;
 
-
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.core.cluster.ClusterView.Row;
-import io.matriarch.orchestrator.host.HostAccess;
 import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.runtime.SecureRandoms;
+import io.matriarch.orchestrator.backup.RepositoryHosts;
+import io.matriarch.orchestrator.host.HostAccess;
+import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.FakeTokens;
+import io.matriarch.orchestrator.testing.MemorySecrets;
+import io.matriarch.orchestrator.tls.CertificateAuthority;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.journal.IdempotencyKeys;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -23,15 +27,10 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.orchestrator.backup.RepositoryHosts;
-import io.matriarch.etcd.runtime.SecureRandoms;
-import io.matriarch.orchestrator.testing.FakeClusters;
-import io.matriarch.orchestrator.testing.FakeTokens;
-import io.matriarch.orchestrator.testing.MemorySecrets;
-import io.matriarch.orchestrator.tls.CertificateAuthority;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -146,7 +145,14 @@ public final class TestApi implements AutoCloseable {
                 new InstanceAdded(new InstanceSpec(ONE, new NodeAddress("10.0.0.1"), DeclaredRole.PRIMARY), START),
                 new InstanceAdded(new InstanceSpec(TWO, new NodeAddress("10.0.0.2"), DeclaredRole.REPLICA), START),
                 new BootstrapStarted(bootstrap, new Epoch(1), ONE, START.plusSeconds(1)),
-                new BootstrapCompleted(bootstrap, new Epoch(1), ONE, new SystemIdentifier("7268616322854375442"), new Timeline(1), START.plusSeconds(5), Optional.empty()));
+                new BootstrapCompleted(
+                        bootstrap,
+                        new Epoch(1),
+                        ONE,
+                        new SystemIdentifier("7268616322854375442"),
+                        new Timeline(1),
+                        START.plusSeconds(5),
+                        Optional.empty()));
         clusters.show(CLUSTER, row(ONE, "10.0.0.1", "leader", "running"), row(TWO, "10.0.0.2", "replica", "streaming"));
         return this;
     }

@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.InventoryNotice;
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.assertErrors;
@@ -10,10 +8,11 @@ import static io.matriarch.orchestrator.inventory.Inventories.orders;
 import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.net.InetAddress;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

@@ -1,26 +1,25 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.InventoryError;
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.variable.InventoryError;
+import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
-import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -345,7 +344,14 @@ public class ApplyPlanTest {
         for (var instance : spec.instances()) {
             state = state.evolve(new InstanceAdded(instance, T0));
         }
-        return state.evolve(new BootstrapCompleted(OPERATION, new Epoch(1), spec.declaredPrimary().id(), new SystemIdentifier("7268616322854375442"), new Timeline(1), T0, Optional.empty()));
+        return state.evolve(new BootstrapCompleted(
+                OPERATION,
+                new Epoch(1),
+                spec.declaredPrimary().id(),
+                new SystemIdentifier("7268616322854375442"),
+                new Timeline(1),
+                T0,
+                Optional.empty()));
     }
 
     private static ClusterSpec spec(String text) {

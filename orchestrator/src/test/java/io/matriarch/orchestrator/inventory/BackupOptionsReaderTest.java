@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.protocol.backup.BackrestOptions;
 import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

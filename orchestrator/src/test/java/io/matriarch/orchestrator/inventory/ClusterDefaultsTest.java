@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.InventoryNotice;
-import io.matriarch.orchestrator.yaml.SecretSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.variable.HostLookup;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.variable.InventoryNotice;
+import io.matriarch.orchestrator.yaml.SecretSource;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +74,10 @@ final class ClusterDefaultsTest {
                 .containsExactly(new PlanStep.Unchanged(ORDERS).sentence());
         assertThat(warnings(read(state, NINE, USERS))).hasSize(9);
         assertThat(spec(read(removed, NINE, USERS)).settings()).isEqualTo(state.settings());
-        assertThat(spec(read(removed, PIGSTY, NINE, USERS)).settings().sidecars().backups())
+        assertThat(spec(read(removed, PIGSTY, NINE, USERS))
+                        .settings()
+                        .sidecars()
+                        .backups())
                 .isEqualTo(state.settings().sidecars().backups());
         assertThat(spec(read(NEW, "pg_defaults: none", NINE, USERS)).settings())
                 .as("with an empty journal")

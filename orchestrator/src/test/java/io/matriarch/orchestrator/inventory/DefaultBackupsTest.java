@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertNotices;
 import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
-import io.matriarch.orchestrator.settings.DeclaredBackups;
 import io.matriarch.orchestrator.defaults.ChangedDefaults;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.orchestrator.settings.DeclaredBackups;
+import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
 import io.matriarch.protocol.backup.BackrestOptions;
-import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.backup.BackupOptions;
 import io.matriarch.protocol.backup.BackupSchedule;
 import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.Retention;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.variable.InventoryError;
-import io.matriarch.orchestrator.variable.InventoryNotice;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.matriarch.orchestrator.inventory.InventoryReading.Accepted;
 import io.matriarch.orchestrator.inventory.InventoryReading.Refused;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.orchestrator.variable.InventoryError;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
 import java.util.Map;

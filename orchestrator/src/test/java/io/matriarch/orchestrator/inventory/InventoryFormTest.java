@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.InventoryError;
-
 import static io.matriarch.orchestrator.inventory.Inventories.FILE;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.assertErrors;
 import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.orchestrator.variable.InventoryError;
 import java.util.Map;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.assertErrors;
@@ -11,30 +10,30 @@ import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.failover.FailoverDelay;
+import io.matriarch.core.service.VirtualIpServices;
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.postgres.AccessRule;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.DefaultPrivilege;
+import io.matriarch.protocol.postgres.PendingDrop;
+import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.sidecar.DnsSpec;
 import io.matriarch.protocol.sidecar.DnsSpec.Target;
-import io.matriarch.protocol.postgres.PendingDrop;
 import io.matriarch.protocol.sidecar.LogsSpec;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.protocol.backup.PitrSource;
-import io.matriarch.protocol.spec.ParameterChange;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.protocol.postgres.RoleSpec;
 import io.matriarch.protocol.sidecar.ServiceSpec;
-import io.matriarch.protocol.postgres.TuningSpec;
-import io.matriarch.core.service.VirtualIpServices;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.ParameterChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -293,7 +292,11 @@ class InventorySettingsTest {
     }
 
     private static String listening(NodeAddress own, String... lines) {
-        return orders(lines).spec().settings().sidecars().listenAddresses(own, List.of(own, new NodeAddress("10.1.0.2")));
+        return orders(lines)
+                .spec()
+                .settings()
+                .sidecars()
+                .listenAddresses(own, List.of(own, new NodeAddress("10.1.0.2")));
     }
 
     /** Two cannot have the same port of an address. */
@@ -614,11 +617,13 @@ class InventorySettingsTest {
                         DefaultPrivilege.Objects.SEQUENCES,
                         new RoleName("dbrole_readonly")));
         assertThat(settings.databaseSettings().farewells())
-                .containsExactly(PendingDrop.of(PendingDrop.Kind.DATABASE, "old"), PendingDrop.of(PendingDrop.Kind.ROLE, "b"));
+                .containsExactly(
+                        PendingDrop.of(PendingDrop.Kind.DATABASE, "old"), PendingDrop.of(PendingDrop.Kind.ROLE, "b"));
         var shop = settings.databases().getFirst();
         assertThat(shop.schemas()).containsExactly("monitor", "s");
         assertThat(shop.extensions()).containsExactly("pg_stat_statements", "hstore", "ltree");
-        assertThat(shop.detailsOrNone().extensionSchemas()).isEqualTo(Map.of("pg_stat_statements", "monitor", "hstore", "s"));
+        assertThat(shop.detailsOrNone().extensionSchemas())
+                .isEqualTo(Map.of("pg_stat_statements", "monitor", "hstore", "s"));
         assertThat(shop.detailsOrNone().connect()).contains(true);
         assertThat(settings.databases())
                 .extracting(database -> database.name().value())

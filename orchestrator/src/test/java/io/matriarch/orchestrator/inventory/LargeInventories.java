@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;

@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.orders;
 import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.postgres.DatabaseDetails.Creation;
 import io.matriarch.protocol.postgres.DatabaseDetails.LocaleProvider;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.InventoryNotice;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

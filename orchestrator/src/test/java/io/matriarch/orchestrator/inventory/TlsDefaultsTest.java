@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.assertNotices;
@@ -8,13 +7,13 @@ import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceOverrides;
 import io.matriarch.protocol.spec.ParameterChange;
-import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.inventory;
 
-import io.matriarch.orchestrator.variable.InventoryNotice;
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.assertNotices;
@@ -10,6 +8,7 @@ import static io.matriarch.orchestrator.inventory.Inventories.orders;
 import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.node;
 
-
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;

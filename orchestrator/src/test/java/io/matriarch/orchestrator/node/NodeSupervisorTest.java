@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.node;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -8,22 +7,22 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.orchestrator.node.FakeConnector.FakeLink;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.agent.ToAgent.Work;
+import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.testing.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -147,7 +146,8 @@ class NodeSupervisorTest {
 
         attached(1);
         supervisor.tell(new NodeCommand.FindDrift(List.of(), asker.getRef()));
-        Eventually.asserting(LIMIT, () -> assertThat(link(1).sent).containsExactly(new ToAgent.FindDrift(1, Optional.empty())));
+        Eventually.asserting(
+                LIMIT, () -> assertThat(link(1).sent).containsExactly(new ToAgent.FindDrift(1, Optional.empty())));
         var found = new DriftReport(List.of("role app: CREATE ROLE"), Optional.empty());
         link(1).say(new FromAgent.DriftFound(1, found));
         asker.expectMessage(found);

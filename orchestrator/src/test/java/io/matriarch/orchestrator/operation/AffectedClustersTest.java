@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.operation;
 
-
 import static io.matriarch.orchestrator.http.DecidingApi.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 

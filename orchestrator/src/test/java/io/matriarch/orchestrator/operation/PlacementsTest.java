@@ -1,25 +1,24 @@
 package io.matriarch.orchestrator.operation;
 
-
 import static io.matriarch.orchestrator.http.DecidingApi.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.orchestrator.apply.InventoryRequests;
 import io.matriarch.orchestrator.http.DecidingApi;
 import io.matriarch.orchestrator.http.TestApi;
-import io.matriarch.orchestrator.apply.InventoryRequests;
-import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.request.ApplyRequest;
+import io.matriarch.orchestrator.route.AsyncJournal;
 import io.matriarch.orchestrator.variable.HostLookup;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.etcd.runtime.HostAliases;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +40,8 @@ class PlacementsTest {
     private static final Caller LIMITED = new Caller("limited", ApiRole.ADMIN, List.of(MINE));
 
     private final DecidingApi api = new DecidingApi();
-    private final Placements placements =
-            new Placements(api.server.clusters, new AsyncJournal(api.server.clusters, Runnable::run), new HostAliases(name ->
+    private final Placements placements = new Placements(
+            api.server.clusters, new AsyncJournal(api.server.clusters, Runnable::run), new HostAliases(name ->
                     new InetAddress[] {InetAddress.ofLiteral(name.equals("db1") ? "10.0.0.1" : "10.0.0.77")}));
 
     PlacementsTest() throws Exception {

@@ -1,14 +1,13 @@
 package io.matriarch.orchestrator.operation;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import java.util.ArrayList;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

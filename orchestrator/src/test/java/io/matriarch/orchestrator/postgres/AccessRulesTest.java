@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.access.AccessRules;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.access.AccessRules.InstanceRole;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.DeclaredRole;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

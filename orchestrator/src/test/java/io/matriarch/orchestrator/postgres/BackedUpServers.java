@@ -1,25 +1,24 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.postgres.PostgresServer;
-import io.matriarch.agent.server.Backrest;
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.agent.backup.AsyncArchiver;
 import io.matriarch.agent.backup.BackrestFiles;
+import io.matriarch.agent.postgres.PostgresServer;
+import io.matriarch.agent.server.Backrest;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.sidecar.SidecarSettings;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.sidecar.SidecarSettings;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.TreeMap;
@@ -32,10 +31,12 @@ public record BackedUpServers(LocalServers herd, StoreServers stores) implements
         var settings = ClusterSettings.defaults()
                 .withPeriphery(SidecarSettings.NONE.withBackups(
                         declared.spec().settings().sidecars().backups()));
-        var cluster = new BackedUpServers(LocalServers.of(2, "", settings, new TreeMap<>(), declared.backupSecrets()), stores);
+        var cluster = new BackedUpServers(
+                LocalServers.of(2, "", settings, new TreeMap<>(), declared.backupSecrets()), stores);
         try {
             cluster.herd.bootstrap(1);
-            stores.run(cluster.files().command(cluster.primary().settings().instance().cluster(), "stanza-create"));
+            stores.run(cluster.files()
+                    .command(cluster.primary().settings().instance().cluster(), "stanza-create"));
             cluster.primary().execute("CREATE TABLE t (i int)");
             return cluster;
         } catch (RuntimeException | AssertionError failed) {

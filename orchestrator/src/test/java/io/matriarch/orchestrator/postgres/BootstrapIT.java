@@ -1,27 +1,26 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.parameter.Machine;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.agent.parameter.Machine;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.orchestrator.testing.Roles;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessSpec;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.DatabaseSpec;
-import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.sidecar.ListenSpec;
 import io.matriarch.protocol.postgres.RoleSpec;
-import io.matriarch.orchestrator.testing.Roles;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.sidecar.ListenSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -72,8 +71,20 @@ class BootstrapIT {
                 7,
                 List.of(new RoleName("dbrole_admin")),
                 Optional.of("it's \\ mine"));
-        var database = new DatabaseSpec(new DatabaseName("my app"), Optional.of(OWNER), Optional.empty(), Optional.empty(), Optional.empty(), 20, true, List.of("Inner"), List.of("plpgsql"), Optional.of("the app's"), Optional.empty());
-        var settings = LocalServers.declared(ClusterSettings.defaults(), 0, List.of(role), List.of(database), new TreeMap<>());
+        var database = new DatabaseSpec(
+                new DatabaseName("my app"),
+                Optional.of(OWNER),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                20,
+                true,
+                List.of("Inner"),
+                List.of("plpgsql"),
+                Optional.of("the app's"),
+                Optional.empty());
+        var settings =
+                LocalServers.declared(ClusterSettings.defaults(), 0, List.of(role), List.of(database), new TreeMap<>());
         try (var herd = LocalServers.of(1, "", settings, passwords)) {
             herd.bootstrap(1);
             LocalServers.assertDone(herd.member(1).server().converge());
@@ -312,8 +323,30 @@ class BootstrapIT {
     void whatCannotBeDoneIsNamedAndTheRestIsDone() throws SQLException {
         var passwords = new TreeMap<RoleName, Secret>();
         passwords.put(OWNER, PASSWORD);
-        var stranger = new DatabaseSpec(new DatabaseName("a"), Optional.of(new RoleName("nobody-knows")), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty());
-        var exotic = new DatabaseSpec(new DatabaseName("b"), Optional.of(OWNER), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of("no_such_extension"), Optional.empty(), Optional.empty());
+        var stranger = new DatabaseSpec(
+                new DatabaseName("a"),
+                Optional.of(new RoleName("nobody-knows")),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                -1,
+                false,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
+        var exotic = new DatabaseSpec(
+                new DatabaseName("b"),
+                Optional.of(OWNER),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                -1,
+                false,
+                List.of(),
+                List.of("no_such_extension"),
+                Optional.empty(),
+                Optional.empty());
         var settings = LocalServers.declared(
                 ClusterSettings.defaults(),
                 0,
@@ -359,8 +392,8 @@ class BootstrapIT {
     void nobodyIsTheSuperuserFromElsewhere() {
         try (var herd = LocalServers.of(2)) {
             herd.bootstrap(1);
-            assertThatThrownBy(
-                            () -> herd.member(1).connectFrom("127.0.0.77", "postgres", LocalServers.SUPERUSER_PASSWORD.value()))
+            assertThatThrownBy(() -> herd.member(1)
+                            .connectFrom("127.0.0.77", "postgres", LocalServers.SUPERUSER_PASSWORD.value()))
                     .hasMessageContaining("pg_hba.conf rejects");
         }
     }

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.sql.Sql;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.SQLException;
 import java.time.Instant;

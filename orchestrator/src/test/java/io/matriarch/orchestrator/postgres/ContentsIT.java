@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.catalog.PasswordLookup;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.catalog.PasswordLookup;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.SQLException;
@@ -55,8 +54,8 @@ class ContentsIT {
             var leader = running(herd);
             for (var declared : List.of(generous, strict, generous)) {
                 var port = leader.settings().cluster().port();
-                LocalServers.assertDone(
-                        leader.server().reconfigure(leader.settings().withCluster(LocalServers.withPort(declared, port))));
+                LocalServers.assertDone(leader.server()
+                        .reconfigure(leader.settings().withCluster(LocalServers.withPort(declared, port))));
                 var outcome = leader.apply(declared, List.of());
 
                 assertThat(leader.query("SELECT admin_option FROM pg_auth_members WHERE member = 'app'::regrole"))
@@ -181,7 +180,8 @@ class ContentsIT {
                     .spec()
                     .settings();
             var port = leader.settings().cluster().port();
-            LocalServers.assertDone(leader.server().reconfigure(leader.settings().withCluster(LocalServers.withPort(extended, port))));
+            LocalServers.assertDone(
+                    leader.server().reconfigure(leader.settings().withCluster(LocalServers.withPort(extended, port))));
             LocalServers.assertDone(leader.apply(extended, List.of()));
             leader.executeIn("shop", "SELECT 'a'::public.citext");
             assertThat(leader.log()).doesNotContain("ERROR:  planted");
@@ -227,7 +227,8 @@ class ContentsIT {
                         """);
         try (var herd = LocalServers.of(2, "", declared.spec().settings(), declared.passwords())) {
             var leader = running(herd);
-            assertThat(leader.server().drift(LocalServers.LIMIT, List.of()).problem()).contains("roles and databases are being applied");
+            assertThat(leader.server().drift(LocalServers.LIMIT, List.of()).problem())
+                    .contains("roles and databases are being applied");
             LocalServers.assertDone(leader.server().converge());
             assertThat(leader.server().drift(LocalServers.LIMIT, List.of())).isEqualTo(DriftReport.NONE);
 
@@ -272,14 +273,17 @@ class ContentsIT {
                 .reconfigure(new ServerSettings(
                         own.instance(),
                         own.address(),
-                        LocalServers.withPort(declared.spec().settings(), own.cluster().port()),
+                        LocalServers.withPort(
+                                declared.spec().settings(), own.cluster().port()),
                         own.members(),
                         own.postgresPassword(),
                         own.replicationPassword(),
                         own.rolePasswords(),
                         own.backupSecrets(),
                         declared.baselines(),
-                        own.former(), Optional.empty(), Optional.empty())));
+                        own.former(),
+                        Optional.empty(),
+                        Optional.empty())));
         return server.apply(declared.spec().settings(), List.of());
     }
 

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.orchestrator.backup.RepositoryCheck;
 import io.matriarch.orchestrator.inventory.Inventories;
+import io.matriarch.orchestrator.ssh.LocalRepositoryHosts;
 import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.backup.BackrestVersion;
-import io.matriarch.protocol.wal.Destruction;
 import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.orchestrator.backup.RepositoryCheck;
-import io.matriarch.orchestrator.ssh.LocalRepositoryHosts;
+import io.matriarch.protocol.wal.Destruction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.orchestrator.inventory.Inventories;
 import org.junit.jupiter.api.Test;
 

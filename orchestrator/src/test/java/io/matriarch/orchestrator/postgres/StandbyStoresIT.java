@@ -1,13 +1,12 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.backup.BackrestServer;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.postgres;
 
 import io.matriarch.agent.server.LocalServers;
-
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.etcd.runtime.FreePort;
 import io.matriarch.core.testing.Eventually;
+import io.matriarch.etcd.runtime.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,5 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.access.AccessRules;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.agent.server.LocalServers;
-
 import static io.matriarch.orchestrator.testing.SpecialText.SEED;
 import static io.matriarch.orchestrator.testing.SpecialText.accepted;
 import static io.matriarch.orchestrator.testing.SpecialText.assignment;
@@ -12,14 +8,17 @@ import static io.matriarch.orchestrator.testing.SpecialText.sh;
 import static io.matriarch.orchestrator.testing.SpecialText.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.postgres.Quoting;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.server.LocalServers;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.RoleName;
 import io.matriarch.orchestrator.testing.SpecialText;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -315,7 +314,8 @@ final class TextInPostgresIT {
                 .reconfigure(new ServerSettings(
                         own.instance(),
                         own.address(),
-                        LocalServers.withPort(declared.spec().settings(), own.cluster().port()),
+                        LocalServers.withPort(
+                                declared.spec().settings(), own.cluster().port()),
                         own.members(),
                         own.postgresPassword(),
                         own.replicationPassword(),

@@ -1,23 +1,22 @@
 package io.matriarch.orchestrator.postgres;
 
-import io.matriarch.agent.server.LocalServers;
-
 import static io.matriarch.agent.server.LocalServers.assertDone;
 import static io.matriarch.core.testing.Eventually.asserting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.agent.server.LocalServers.Animal;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.member.TlsConfig;
-import io.matriarch.protocol.member.TlsConfig.Offer;
-import io.matriarch.protocol.report.TlsReport;
-import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.server.LocalServers.Animal;
 import io.matriarch.orchestrator.tls.CertificateAuthority;
 import io.matriarch.orchestrator.tls.Subject;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.member.TlsConfig;
+import io.matriarch.protocol.member.TlsConfig.Offer;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.TlsReport;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
@@ -48,8 +47,8 @@ class TlsIT {
                     .isInstanceOfSatisfying(
                             Outcome.Failed.class,
                             failed -> assertThat(failed.why()).contains("unable to find valid certification path"));
-            assertThatThrownBy(() ->
-                            first.connectFrom("127.0.0.12", "replicator", LocalServers.REPLICATION_PASSWORD.value(), "disable"))
+            assertThatThrownBy(() -> first.connectFrom(
+                            "127.0.0.12", "replicator", LocalServers.REPLICATION_PASSWORD.value(), "disable"))
                     .hasMessageContaining("pg_hba.conf rejects");
 
             certify(first, ca, ca);

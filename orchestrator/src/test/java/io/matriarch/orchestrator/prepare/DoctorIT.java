@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.HostCommandOptions;
-import io.matriarch.orchestrator.survey.InventorySource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.orchestrator.survey.Account;
 import io.matriarch.etcd.runtime.FreePort;
-import io.matriarch.orchestrator.ssh.SshKeys;
 import io.matriarch.etcd.testing.TestAuthority;
 import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.orchestrator.ssh.SshKeys;
+import io.matriarch.orchestrator.survey.Account;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostCommandOptions;
+import io.matriarch.orchestrator.survey.InventorySource;
 import io.matriarch.orchestrator.testing.TestSshd;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import static io.matriarch.orchestrator.prepare.Hosts.HOME;
 import static io.matriarch.orchestrator.prepare.Hosts.LAYOUT;
 import static io.matriarch.orchestrator.prepare.Hosts.bare;
@@ -9,6 +7,7 @@ import static io.matriarch.orchestrator.prepare.Hosts.declared;
 import static io.matriarch.orchestrator.prepare.Hosts.ready;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFacts;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.SurveyedHost;

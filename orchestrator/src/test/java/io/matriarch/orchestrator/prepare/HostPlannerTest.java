@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.prepare;
 
-
 import static io.matriarch.orchestrator.prepare.Hosts.HOME;
 import static io.matriarch.orchestrator.prepare.Hosts.KEY;
 import static io.matriarch.orchestrator.prepare.Hosts.LAYOUT;
@@ -11,8 +10,8 @@ import static io.matriarch.orchestrator.prepare.Hosts.ready;
 import static io.matriarch.orchestrator.prepare.Hosts.steps;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.survey.NodeLayout;
 import io.matriarch.orchestrator.survey.HostPlan;
+import io.matriarch.orchestrator.survey.NodeLayout;
 import io.matriarch.orchestrator.survey.SurveyedHost;
 import java.util.List;
 import java.util.Optional;

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.InventorySource;
-
-import io.matriarch.orchestrator.survey.HostFacts;
-import io.matriarch.orchestrator.survey.HostSpec;
-import io.matriarch.orchestrator.survey.NodeLayout;
-import io.matriarch.orchestrator.survey.HostPlan;
-import io.matriarch.orchestrator.survey.Sidecar;
-import io.matriarch.orchestrator.survey.PrepareStep;
-import io.matriarch.orchestrator.survey.SurveyedHost;
-import io.matriarch.orchestrator.survey.Topology;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostFacts;
+import io.matriarch.orchestrator.survey.HostPlan;
+import io.matriarch.orchestrator.survey.HostSpec;
+import io.matriarch.orchestrator.survey.InventorySource;
+import io.matriarch.orchestrator.survey.NodeLayout;
+import io.matriarch.orchestrator.survey.PrepareStep;
+import io.matriarch.orchestrator.survey.Sidecar;
+import io.matriarch.orchestrator.survey.SurveyedHost;
+import io.matriarch.orchestrator.survey.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.prepare;
 
-import io.matriarch.orchestrator.survey.Finding;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostSpec;
 import io.matriarch.orchestrator.survey.ProgramVersions;
 import io.matriarch.orchestrator.survey.SurveyedHost;

@@ -1,25 +1,24 @@
 package io.matriarch.orchestrator.prepare;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.handover.ServerSoftware;
 import io.matriarch.orchestrator.survey.HostSpec;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +55,8 @@ final class SoftwareChecksTest {
                 .evolve(new ClusterRegistered(PG, ClusterSettings.defaults(), at))
                 .evolve(new InstanceAdded(new InstanceSpec(one, HOSTS.getFirst().address(), DeclaredRole.PRIMARY), at))
                 .evolve(new BootstrapStarted(operation, new Epoch(1), one, at))
-                .evolve(new BootstrapCompleted(operation, new Epoch(1), one, new SystemIdentifier("1"), new Timeline(1), at, Optional.empty()))
+                .evolve(new BootstrapCompleted(
+                        operation, new Epoch(1), one, new SystemIdentifier("1"), new Timeline(1), at, Optional.empty()))
                 .evolve(new HostSoftwareChanged(one, Software.of(List.of("missing|extension hstore")), at));
         assertThat(warnings(Map.of(PG, state), "2.36")).isEqualTo("WARNING software: pg-1 lacks the extension hstore");
     }

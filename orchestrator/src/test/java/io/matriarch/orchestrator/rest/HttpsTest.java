@@ -1,23 +1,22 @@
 package io.matriarch.orchestrator.rest;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.agent.rest.AnswersTest;
 import io.matriarch.agent.rest.PreviousAnswers;
 import io.matriarch.agent.rest.RestServer;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.agent.tls.Https;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.member.TlsConfig;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.orchestrator.tls.CertificateAuthority;
 import io.matriarch.orchestrator.tls.Pem;
 import io.matriarch.orchestrator.tls.Subject;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.member.TlsConfig;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.risk;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.orders;
@@ -8,15 +7,15 @@ import static io.matriarch.orchestrator.inventory.Inventories.ordersWith;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.access.LostAccess;
+import io.matriarch.core.service.VirtualIpServices;
 import io.matriarch.orchestrator.inventory.ApplyPlan;
 import io.matriarch.orchestrator.inventory.ApplyPlanTest;
-import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.orchestrator.inventory.PlanStep;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.variable.InventoryNotice;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.LdapAccount;
-import io.matriarch.core.service.VirtualIpServices;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,44 +1,43 @@
 package io.matriarch.orchestrator.risk;
 
-import io.matriarch.orchestrator.explain.KeptDefaults;
-import io.matriarch.orchestrator.explain.Preview;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.testing.Scene;
+import io.matriarch.orchestrator.event.EventSentences;
+import io.matriarch.orchestrator.explain.KeptDefaults;
+import io.matriarch.orchestrator.explain.Preview;
 import io.matriarch.orchestrator.inventory.Inventories;
+import io.matriarch.orchestrator.testing.Failures;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.report.SlotReport;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.backup.BackupOptions;
+import io.matriarch.protocol.backup.BackupSchedule;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.host.HostOrder;
+import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.value.NameList;
-import io.matriarch.protocol.host.HostOrder;
-import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.leadership.DurabilityReport;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
-import io.matriarch.protocol.backup.BackupOptions;
-import io.matriarch.protocol.backup.BackupSchedule;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.orchestrator.event.EventSentences;
-import io.matriarch.orchestrator.testing.Failures;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.report.SlotReport;
+import io.matriarch.protocol.value.NameList;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -302,7 +301,8 @@ class RiskTest {
         var scene = aCluster();
         var nightly = new BackupSchedule(List.of(new BackupSchedule.Entry("0 1 * * *", BackupType.FULL)));
         var settings = scene.state().settings();
-        var declared = settings.sidecars().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(nightly))));
+        var declared =
+                settings.sidecars().withBackups(Optional.of(BackupSpec.LOCAL.withSchedule(Optional.of(nightly))));
         scene.happened(new ClusterReconfigured(settings.withPeriphery(declared), scene.now()));
 
         assertThat(codes(withBackup(scene, "2025-12-30T01:30:00Z"))).containsExactly("backups-on-one-host");

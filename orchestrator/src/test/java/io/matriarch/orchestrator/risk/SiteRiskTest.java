@@ -1,7 +1,5 @@
 package io.matriarch.orchestrator.risk;
 
-import io.matriarch.orchestrator.explain.KeptDefaults;
-
 import static io.matriarch.orchestrator.testing.Sites.WEST;
 import static io.matriarch.orchestrator.testing.Sites.role;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.site.SiteStatus;
+import io.matriarch.orchestrator.explain.KeptDefaults;
+import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.orchestrator.testing.Sites;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

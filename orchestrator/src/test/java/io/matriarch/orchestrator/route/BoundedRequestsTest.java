@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -63,6 +62,7 @@ class BoundedRequestsTest {
     void takesAnyNumberOfRequestsThatEndAtOnce() {
         var items = IntStream.range(0, 50_000).boxed().toList();
 
-        assertThat(BoundedRequests.map(items, 4, CompletableFuture::completedStage)).isCompletedWithValue(items);
+        assertThat(BoundedRequests.map(items, 4, CompletableFuture::completedStage))
+                .isCompletedWithValue(items);
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.route;
 
-
 import io.matriarch.orchestrator.wire.Problem;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -17,7 +16,8 @@ public final class RouteRules {
 
     private static final Parameter CLUSTER =
             Parameter.path("name", ClusterName.class, "").suchAs("pg-test");
-    private static final Parameter INSTANCE = Parameter.path("id", InstanceId.class, "").suchAs("pg-test-2");
+    private static final Parameter INSTANCE =
+            Parameter.path("id", InstanceId.class, "").suchAs("pg-test-2");
 
     /** The document describes these once, and refers to them. */
     public static final List<Parameter> SHARED_PARAMETERS = List.of(

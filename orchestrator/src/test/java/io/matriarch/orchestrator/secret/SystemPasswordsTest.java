@@ -1,24 +1,23 @@
 package io.matriarch.orchestrator.secret;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.member.PasswordChange;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.PasswordRotation.Step;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.RotationEvents.PasswordRotationStarted;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.PasswordChange;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.MetricsSpec;
-import io.matriarch.orchestrator.testing.MemorySecrets;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.PasswordRotation.Step;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;

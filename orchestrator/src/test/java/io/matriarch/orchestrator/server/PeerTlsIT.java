@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorIdentity;
@@ -14,13 +13,13 @@ import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.ConfigFactory;
 import io.matriarch.orchestrator.config.ConfigLoader;
 import io.matriarch.orchestrator.config.ConfigReading;
+import io.matriarch.orchestrator.tls.CertificateAuthority;
+import io.matriarch.orchestrator.tls.TlsEndpoint;
+import io.matriarch.orchestrator.tls.TlsSettings;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.secret.InstallationSecrets;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.orchestrator.tls.CertificateAuthority;
-import io.matriarch.orchestrator.tls.TlsEndpoint;
-import io.matriarch.orchestrator.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -73,7 +72,8 @@ class PeerTlsIT {
         var settings = Server.settings(config, new ShippedAgent(empty, Optional.empty()));
         var stored = new HashMap<String, Secret>();
         InstallationSecrets secrets = (name, create) -> stored.computeIfAbsent(name, _ -> create.get());
-        var authority = new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY).authority(secrets, Instant.now(), random);
+        var authority = new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY)
+                .authority(secrets, Instant.now(), random);
         var member = PeerTls.setup(authority, secrets, "127.0.0.1", random);
         try (var journal = JournalDatabase.open(settings.journal())) {
             var store = new JdbcSecretStore(journal.dataSource(), random);

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.orchestrator.testing.FakeClusters;
-import io.matriarch.orchestrator.testing.MemorySecrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

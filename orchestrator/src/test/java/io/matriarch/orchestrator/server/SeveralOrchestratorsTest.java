@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorSystem;
@@ -8,10 +7,10 @@ import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.coordination.lease.javadsl.LeaseProvider;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.config.ConfigLoader;
 import io.matriarch.orchestrator.config.ConfigReading;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.server;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.coordination.lease.LeaseSettings;
 import com.typesafe.config.ConfigFactory;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdAdmission;
 import io.matriarch.etcd.lease.EtcdLock;
-import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.testing.TestEtcd;
+import io.matriarch.protocol.etcd.EtcdAccess;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

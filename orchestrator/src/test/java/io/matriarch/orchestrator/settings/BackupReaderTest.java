@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertErrors;
 import static io.matriarch.orchestrator.inventory.Inventories.assertNotices;
@@ -10,14 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.inventory.Inventories;
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
-import io.matriarch.protocol.backup.BackupSecrets;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.backup.BackupOptions;
 import io.matriarch.protocol.backup.BackupSchedule;
+import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.BundleSpec;
 import io.matriarch.protocol.backup.S3Spec;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.testing.GeneratedPage;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.settings;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.cluster;
@@ -10,21 +9,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.orchestrator.inventory.ApplyPlan;
 import io.matriarch.orchestrator.inventory.ApplyPlan.Outcome;
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.inventory.PlanStep;
 import io.matriarch.orchestrator.inventory.SitePairs;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.postgres.AccessRule;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.SitePair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -65,7 +64,11 @@ class UpstreamReaderTest {
     @Test
     void theClusterThatIsCopiedLetsTheStandbysIn() {
         var inventory = accepted(withACopyOf("10.1.0.2"));
-        assertThat(cluster(inventory, "copy").spec().settings().databaseSettings().upstream())
+        assertThat(cluster(inventory, "copy")
+                        .spec()
+                        .settings()
+                        .databaseSettings()
+                        .upstream())
                 .contains(new UpstreamSpec(new NodeAddress("10.1.0.2"), 5432));
         assertThat(cluster(inventory, "orders")
                         .spec()
@@ -129,7 +132,11 @@ class UpstreamReaderTest {
         var both = withACopyOf("10.1.0.1", "pg_replication_username: mirror")
                 .replaceFirst("(?m)^( +)pg_cluster: orders", "$0\n$1pg_replication_username: repl");
         var inventory = accepted(both);
-        assertThat(cluster(inventory, "copy").spec().settings().databaseSettings().replicationRole())
+        assertThat(cluster(inventory, "copy")
+                        .spec()
+                        .settings()
+                        .databaseSettings()
+                        .replicationRole())
                 .hasToString("repl");
         assertThat(cluster(inventory, "orders")
                         .spec()

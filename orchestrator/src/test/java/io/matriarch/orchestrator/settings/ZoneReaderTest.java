@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.settings;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
 import io.matriarch.orchestrator.inventory.PlanStep;
+import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.ZonePolicy;

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.sharding;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

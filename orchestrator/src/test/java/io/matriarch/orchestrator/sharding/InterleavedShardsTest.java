@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.sharding;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.cluster.sharding.typed.HashCodeMessageExtractor;

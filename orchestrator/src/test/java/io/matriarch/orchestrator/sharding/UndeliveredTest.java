@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.sharding;
 
-
 import akka.actor.AllDeadLetters;
 import akka.actor.DeadLetter;
 import akka.actor.Dropped;

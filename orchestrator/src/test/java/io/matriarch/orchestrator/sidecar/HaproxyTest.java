@@ -1,19 +1,18 @@
 package io.matriarch.orchestrator.sidecar;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.agent.pgbouncer.TestSidecars;
 import io.matriarch.agent.sidecar.Sidecar;
 import io.matriarch.agent.sidecar.SidecarFacts;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.etcd.LeaseTimings;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

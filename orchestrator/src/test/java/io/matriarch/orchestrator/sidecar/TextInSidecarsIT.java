@@ -1,9 +1,5 @@
 package io.matriarch.orchestrator.sidecar;
 
-import io.matriarch.agent.pgbouncer.TestSidecars;
-import io.matriarch.agent.sidecar.Sidecar;
-import io.matriarch.agent.sidecar.SidecarFacts;
-
 import static io.matriarch.orchestrator.testing.SpecialText.SEED;
 import static io.matriarch.orchestrator.testing.SpecialText.accepted;
 import static io.matriarch.orchestrator.testing.SpecialText.assignment;
@@ -14,19 +10,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.agent.patroni.PatroniKeys;
-import io.matriarch.orchestrator.risk.AccessNotices;
-import io.matriarch.orchestrator.variable.DeclaredCluster;
-import io.matriarch.orchestrator.inventory.Inventories;
+import io.matriarch.agent.pgbouncer.TestSidecars;
+import io.matriarch.agent.sidecar.Sidecar;
+import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.etcd.runtime.FreePort;
+import io.matriarch.orchestrator.inventory.Inventories;
+import io.matriarch.orchestrator.risk.AccessNotices;
+import io.matriarch.orchestrator.testing.SpecialText;
+import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.protocol.etcd.LeaseTimings;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-import io.matriarch.etcd.runtime.FreePort;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.orchestrator.testing.SpecialText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

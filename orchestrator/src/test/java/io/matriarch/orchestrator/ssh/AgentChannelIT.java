@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.ssh.AgentChannel.Inbound;
-import io.matriarch.core.testing.Eventually;
 import io.matriarch.orchestrator.testing.TestSshd;
+import io.matriarch.protocol.agent.FromAgent;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -58,7 +57,14 @@ class AgentChannelIT {
     /** Without keepalives: sshj fails a write that waits for a key exchange if the next one begins before the writer wakes. */
     private void connect() throws Exception {
         var settings = new SshSettings(
-                sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile(), LIMIT, NEVER, LIMIT, NEVER,
+                sshd.user(),
+                sshd.port(),
+                sshd.identityFile(),
+                sshd.knownHostsFile(),
+                LIMIT,
+                NEVER,
+                LIMIT,
+                NEVER,
                 SshAccess.PLAIN);
         var route = new SshRoute(TestSshd.ADDRESS, sshd.port(), sshd.user(), List.of());
         session = SshSession.connect(settings, route, threads);

@@ -1,36 +1,35 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.secret.SecretRevisions;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.NewerConfiguration;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.NewerConfiguration;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.orchestrator.secret.SecretRevisions;
-import io.matriarch.orchestrator.testing.MemorySecrets;
+import io.matriarch.protocol.state.ClusterState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -199,7 +198,12 @@ final class ConfigurationGuardTest {
         var guard =
                 new ConfigurationGuard(store, (_, condition) -> history.stream().anyMatch(condition), () -> now);
         var installation = new AgentInstallation(
-                "/pg", Path.of("agent.jar"), Optional.empty(), Optional.empty(), new EtcdChoice(List.of()), Duration.ofSeconds(30));
+                "/pg",
+                Path.of("agent.jar"),
+                Optional.empty(),
+                Optional.empty(),
+                new EtcdChoice(List.of()),
+                Duration.ofSeconds(30));
         return new AgentConfigs(installation, store, guard, new EtcdSettings(installation::etcd, store)::declared);
     }
 

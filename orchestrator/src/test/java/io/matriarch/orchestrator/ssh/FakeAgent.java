@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -69,7 +68,8 @@ public final class FakeAgent {
         try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
             out.putNextEntry(entry("META-INF/MANIFEST.MF"));
             manifest.write(out);
-            for (var name : List.of("io/matriarch/orchestrator/ssh/FakeAgent.class", "io/matriarch/agent/control/ControlRelay.class")) {
+            for (var name : List.of(
+                    "io/matriarch/orchestrator/ssh/FakeAgent.class", "io/matriarch/agent/control/ControlRelay.class")) {
                 out.putNextEntry(entry(name));
                 try (var in = FakeAgent.class.getClassLoader().getResourceAsStream(name)) {
                     java.util.Objects.requireNonNull(in).transferTo(out);

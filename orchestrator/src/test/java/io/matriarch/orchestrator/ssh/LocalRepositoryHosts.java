@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.system.OsAccount;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;

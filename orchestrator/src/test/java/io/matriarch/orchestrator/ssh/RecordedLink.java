@@ -1,10 +1,9 @@
 package io.matriarch.orchestrator.ssh;
 
-
+import io.matriarch.core.testing.Eventually;
 import io.matriarch.orchestrator.node.NodeConnector.Link;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.core.testing.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,21 +1,20 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.time.Ticker;
 import io.matriarch.orchestrator.ssh.AgentInstallation.JavaRuntime;
-import io.matriarch.core.testing.Eventually;
 import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.orchestrator.testing.TestSshd;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.testing.TestSshd;
@@ -25,8 +24,15 @@ class SlowUploadIT {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var sshd = TestSshd.start()) {
             var settings = new SshSettings(
-                    sshd.user(), sshd.port(), sshd.identityFile(), sshd.knownHostsFile(), LIMIT, LIMIT, LIMIT, LIMIT,
-                SshAccess.PLAIN);
+                    sshd.user(),
+                    sshd.port(),
+                    sshd.identityFile(),
+                    sshd.knownHostsFile(),
+                    LIMIT,
+                    LIMIT,
+                    LIMIT,
+                    LIMIT,
+                    SshAccess.PLAIN);
             var route = new SshRoute(TestSshd.ADDRESS, sshd.port(), sshd.user(), List.of());
             var session = SshSession.connect(settings, route, threads);
             try {

@@ -1,29 +1,28 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.deadman.DeadmanMain;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.testing.Eventually;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.testing.Roles;
+import io.matriarch.orchestrator.testing.TestSshd;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.core.testing.Eventually;
-import io.matriarch.orchestrator.testing.Roles;
-import io.matriarch.orchestrator.testing.TestSshd;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -391,7 +390,8 @@ class SshConnectorIT {
 
     @ParameterizedTest
     @CsvSource({"greets, true", "greets, false", "reports, true", "reports, false"})
-    void replacesAnAgentOfAnOlderReleaseAndPassesOnNothingThatItSays(String when, boolean isReadable) throws IOException {
+    void replacesAnAgentOfAnOlderReleaseAndPassesOnNothingThatItSays(String when, boolean isReadable)
+            throws IOException {
         var process = open(FIRST).attached().processId();
         var leads = """
                 {"type":"report","report":{"sequence":1,"instance":"pg-test-1","accepted":7,"authority":"PT8S","heldEpoch":7,\

@@ -1,16 +1,15 @@
 package io.matriarch.orchestrator.ssh;
 
-import io.matriarch.orchestrator.tls.CertificateNames;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.testing.TestSshd;
+import io.matriarch.orchestrator.tls.CertificateNames;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.orchestrator.testing.TestSshd;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.ssh;
 
-
 import static io.matriarch.orchestrator.testing.SpecialText.SEED;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.survey;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.orchestrator.survey.HostKeyTrust.Addition;
-import io.matriarch.orchestrator.survey.HostKeyTrust.Verdict;
 import io.matriarch.orchestrator.ssh.HostKeyScan.HostKey;
 import io.matriarch.orchestrator.ssh.HostKeyScan.Result;
+import io.matriarch.orchestrator.survey.HostKeyTrust.Addition;
+import io.matriarch.orchestrator.survey.HostKeyTrust.Verdict;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.survey;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.testing;
 
-import io.matriarch.core.testing.Scene;
-
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.aQuorumCluster;
 
+import io.matriarch.core.testing.Scene;
 import io.matriarch.orchestrator.explain.IncidentLog;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
-import io.matriarch.protocol.wal.QuarantinedWal;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -73,7 +72,8 @@ public final class Failures {
         var contents = new QuarantinedWal.Contents(
                 Lsn.parse("0/3008000"), Lsn.parse("0/4000000"), 12, List.of(first), Optional.of(last));
         var wal = new QuarantinedWal(directory, new Timeline(1), at, Optional.of(contents));
-        return new InstanceJoined(Scene.instance(1), new Timeline(2), "streams", Optional.of(wal), Optional.empty(), at);
+        return new InstanceJoined(
+                Scene.instance(1), new Timeline(2), "streams", Optional.of(wal), Optional.empty(), at);
     }
 
     /** The whole journal of a scene that began with {@link Scene#aCluster}. */

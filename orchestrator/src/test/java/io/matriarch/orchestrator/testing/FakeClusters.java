@@ -1,27 +1,26 @@
 package io.matriarch.orchestrator.testing;
 
-
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
-import io.matriarch.protocol.command.CommandRequest;
-import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.EventLog.StateAt;
 import io.matriarch.persistence.journal.OrchestratorRegistry.Entry;
 import io.matriarch.persistence.projection.EventFeed;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.report.DatabaseObjectsReport;
-import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.BackupSpec;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.SystemArchive;
 import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.id.ClusterName;
@@ -29,13 +28,13 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.backup.SystemArchive;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.job.RestoreQuery;
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.report.DatabaseObjectsReport;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
+import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,7 +69,8 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     private final Map<InstanceId, BackupCatalog> catalogs = new ConcurrentHashMap<>();
     private final Map<ClusterName, LiveInputs> observedBy = new ConcurrentHashMap<>();
     private final Set<ClusterName> silent = ConcurrentHashMap.newKeySet();
-    private volatile BiFunction<ClusterName, CommandRequest, CompletionStage<CommandAnswer>> reaction = (cluster, _) -> refused(new Refusal.NoSuchCluster(cluster));
+    private volatile BiFunction<ClusterName, CommandRequest, CompletionStage<CommandAnswer>> reaction =
+            (cluster, _) -> refused(new Refusal.NoSuchCluster(cluster));
     private volatile Optional<ClusterState> live = Optional.empty();
     private volatile List<Shortfall> shortfalls = List.of();
     private volatile DriftReport drift = DriftReport.NONE;
@@ -115,7 +115,10 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
 
     /** The commands that were no dry runs. */
     public List<ClusterCommand> carriedOut() {
-        return requests.stream().filter(request -> !request.dryRun()).map(CommandRequest::command).toList();
+        return requests.stream()
+                .filter(request -> !request.dryRun())
+                .map(CommandRequest::command)
+                .toList();
     }
 
     /** Appends {@code events} and accepts. */
@@ -315,7 +318,8 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
     }
 
     @Override
-    public CompletionStage<BackupCatalog> catalog(InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
+    public CompletionStage<BackupCatalog> catalog(
+            InstanceId instance, boolean archivesFirst, Optional<RestoreQuery> query) {
         return CompletableFuture.completedStage(
                 catalogs.getOrDefault(instance, BackupCatalog.unknown("its agent is unreachable")));
     }

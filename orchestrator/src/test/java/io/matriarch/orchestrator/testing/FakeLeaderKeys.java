@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.testing;
 
-
 import io.matriarch.core.observation.LeaderWatch;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;

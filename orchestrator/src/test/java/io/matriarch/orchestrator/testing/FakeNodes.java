@@ -1,15 +1,14 @@
 package io.matriarch.orchestrator.testing;
 
-
 import io.matriarch.orchestrator.node.NodeConnector;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

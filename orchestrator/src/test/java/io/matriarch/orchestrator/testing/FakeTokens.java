@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.testing;
 
-
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.persistence.token.TokenStore;

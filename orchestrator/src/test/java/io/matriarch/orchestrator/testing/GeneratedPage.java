@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.testing;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -1,9 +1,8 @@
 package io.matriarch.orchestrator.testing;
 
-
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

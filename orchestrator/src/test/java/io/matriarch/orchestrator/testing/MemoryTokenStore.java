@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.testing;
 
-
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.persistence.token.TokenStore;
 import io.matriarch.protocol.access.Attribution;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.testing;
 
-
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.RoleSpec;
 import java.util.List;
@@ -13,6 +12,7 @@ public final class Roles {
 
     /** A role that may log in, with PostgreSQL's defaults for the rest. */
     public static RoleSpec login(RoleName name, int passwordRevision) {
-        return new RoleSpec(name, passwordRevision, true, false, false, false, true, false, false, -1, List.of(), Optional.empty());
+        return new RoleSpec(
+                name, passwordRevision, true, false, false, false, true, false, false, -1, List.of(), Optional.empty());
     }
 }

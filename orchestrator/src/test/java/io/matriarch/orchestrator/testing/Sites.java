@@ -1,17 +1,16 @@
 package io.matriarch.orchestrator.testing;
 
-
 import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.site.SiteStatus;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchEnded;
@@ -23,9 +22,6 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.DiscardedWal;
-import io.matriarch.protocol.wal.Rebuild;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch;
@@ -34,6 +30,9 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.wal.Rebuild;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -67,7 +66,8 @@ public final class Sites {
             new ClusterRegistered(name, settings, at(0)),
             new InstanceAdded(spec(name).instances().getFirst(), at(0)),
             new BootstrapStarted(operation, new Epoch(1), name.instance(1), at(0)),
-            new BootstrapCompleted(operation, new Epoch(1), name.instance(1), system, new Timeline(1), at(0), Optional.empty())
+            new BootstrapCompleted(
+                    operation, new Epoch(1), name.instance(1), system, new Timeline(1), at(0), Optional.empty())
         };
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.tls;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,7 +95,8 @@ class CertificateAuthorityTest {
     void theBuiltInCaIsCreatedOnceAndAnotherCanBeTrustedBesideIt() throws Exception {
         var stored = new HashMap<String, Secret>();
         InstallationSecrets secrets = (name, create) -> stored.computeIfAbsent(name, _ -> create.get());
-        var first = new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY).authority(secrets, now, random);
+        var first = new TlsSettings(Optional.empty(), Optional.empty(), CertificateAuthority.DEFAULT_VALIDITY)
+                .authority(secrets, now, random);
         var next = CertificateAuthority.create("next", now, random);
         var file = Files.writeString(directory.resolve("next.crt"), next.trustedPem());
 

@@ -1,31 +1,30 @@
 package io.matriarch.orchestrator.tls;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.core.observation.Timings;
+import io.matriarch.etcd.admin.EtcdChoice;
+import io.matriarch.etcd.json.ProtocolJson;
+import io.matriarch.orchestrator.etcd.EtcdSettings;
+import io.matriarch.orchestrator.inventory.Inventories;
+import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.orchestrator.ssh.AgentConfigs;
 import io.matriarch.orchestrator.ssh.AgentInstallation;
 import io.matriarch.orchestrator.ssh.ConfigurationGuard;
 import io.matriarch.orchestrator.ssh.HostConfiguration;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.matriarch.orchestrator.etcd.EtcdSettings;
-import io.matriarch.core.observation.Timings;
-import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.etcd.admin.EtcdChoice;
-import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.member.TlsConfig;
 import io.matriarch.protocol.member.TlsConfig.Mode;
 import io.matriarch.protocol.member.TlsConfig.Offer;
-import io.matriarch.protocol.report.TlsReport;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.SslMode;
-import io.matriarch.orchestrator.testing.MemorySecrets;
+import io.matriarch.protocol.report.TlsReport;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -203,7 +202,8 @@ final class InstanceCertificatesTest {
     void aConfigurationSurvivesItsFileAndPrintsNoKey() {
         var config = configs.of(profile(1));
 
-        assertThat(ProtocolJson.read(ProtocolJson.write(config), AgentConfig.class)).isEqualTo(config);
+        assertThat(ProtocolJson.read(ProtocolJson.write(config), AgentConfig.class))
+                .isEqualTo(config);
         assertThat(config.toString()).doesNotContain("PRIVATE KEY");
     }
 
@@ -262,7 +262,12 @@ final class InstanceCertificatesTest {
     private AgentConfigs orchestrator(CertificateAuthority authority) {
         var guard = new ConfigurationGuard(secrets, (_, _) -> true, () -> now, authority);
         var installation = new AgentInstallation(
-                "/pg", Path.of("agent.jar"), Optional.empty(), Optional.empty(), new EtcdChoice(List.of()), Duration.ofSeconds(30));
+                "/pg",
+                Path.of("agent.jar"),
+                Optional.empty(),
+                Optional.empty(),
+                new EtcdChoice(List.of()),
+                Duration.ofSeconds(30));
         return new AgentConfigs(installation, secrets, guard, new EtcdSettings(installation::etcd, secrets)::declared);
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.assertNotices;

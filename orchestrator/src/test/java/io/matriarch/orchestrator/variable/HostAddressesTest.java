@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.inventory.ApplyPlan;
@@ -9,13 +8,13 @@ import io.matriarch.orchestrator.inventory.Inventory;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
 import io.matriarch.orchestrator.yaml.SecretSource;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.spec.HostNames;
 import io.matriarch.protocol.postgres.AccessSpec;
-import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.sidecar.PoolerSpec;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.spec.HostNames;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import io.matriarch.orchestrator.testing.GeneratedPage;
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.spec.NamedSetting;

@@ -1,6 +1,5 @@
 package io.matriarch.orchestrator.variable;
 
-
 import static io.matriarch.orchestrator.inventory.Inventories.accepted;
 import static io.matriarch.orchestrator.inventory.Inventories.assertError;
 import static io.matriarch.orchestrator.inventory.Inventories.assertNotices;
@@ -11,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.orchestrator.variable.InventoryNotice.Kind;
 import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.sidecar.PoolerSpec;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +27,8 @@ class OwnSettingsTest {
         assertThat(on(2, spec)).isSameAs(spec.settings());
         assertThat(on(3, spec).parameters()).isEqualTo(Map.of("work_mem", "1GB"));
         assertThat(on(3, spec).parameterDigest()).isNotEqualTo(spec.settings().parameterDigest());
-        assertThat(on(3, spec).databaseObjectsDigest()).isEqualTo(spec.settings().databaseObjectsDigest());
+        assertThat(on(3, spec).databaseObjectsDigest())
+                .isEqualTo(spec.settings().databaseObjectsDigest());
     }
 
     @Test
@@ -49,7 +49,8 @@ class OwnSettingsTest {
 
         assertThat(titles(on(1, spec))).containsExactly("usual", "ours");
         assertThat(titles(on(2, spec))).containsExactly("usual", "mine");
-        assertThat(on(2, spec).databaseObjectsDigest()).isNotEqualTo(spec.settings().databaseObjectsDigest());
+        assertThat(on(2, spec).databaseObjectsDigest())
+                .isNotEqualTo(spec.settings().databaseObjectsDigest());
         assertThat(on(2, spec).parameterDigest()).isEqualTo(spec.settings().parameterDigest());
     }
 
@@ -75,7 +76,8 @@ class OwnSettingsTest {
         var rules = "pgb_hba_rules: [{ title: ours, user: all, db: all, addr: intra, auth: pwd }]";
         var spec = spec(2, "pgbouncer_enabled: false", rules);
 
-        assertThat(on(2, spec).sidecars().pooler()).isEqualTo(on(1, spec).sidecars().pooler());
+        assertThat(on(2, spec).sidecars().pooler())
+                .isEqualTo(on(1, spec).sidecars().pooler());
         assertThat(on(1, spec).sidecars().pooler().flatMap(PoolerSpec::access)).isPresent();
     }
 

@@ -1,11 +1,10 @@
 package io.matriarch.orchestrator.variable;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.inventory.Inventories;
-import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.orchestrator.testing.GeneratedPage;
+import io.matriarch.protocol.spec.DefaultParameters;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,12 +1,11 @@
 package io.matriarch.orchestrator.variable;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.NamedSetting;
 import java.util.Map;
 import java.util.Optional;

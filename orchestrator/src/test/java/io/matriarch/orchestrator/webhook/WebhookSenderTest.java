@@ -1,22 +1,21 @@
 package io.matriarch.orchestrator.webhook;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.orchestrator.event.EventTypes;
+import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.projection.Subscriptions;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.orchestrator.testing.Sites;
+import io.matriarch.protocol.postgres.Secret;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;

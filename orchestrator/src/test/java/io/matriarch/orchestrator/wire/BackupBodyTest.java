@@ -1,18 +1,17 @@
 package io.matriarch.orchestrator.wire;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.backup.ArchiveReport.Backup;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.S3Spec;
-import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

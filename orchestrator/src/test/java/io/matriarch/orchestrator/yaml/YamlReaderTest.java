@@ -1,10 +1,7 @@
 package io.matriarch.orchestrator.yaml;
 
-
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.nio.charset.CharacterCodingException;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.matriarch.orchestrator.yaml.YamlNode.Kind;
@@ -12,6 +9,8 @@ import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;
 import io.matriarch.orchestrator.yaml.YamlReading.Document;
 import io.matriarch.orchestrator.yaml.YamlReading.Malformed;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

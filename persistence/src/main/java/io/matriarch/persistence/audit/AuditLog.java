@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 import java.io.IOException;
 import java.io.OutputStream;
 

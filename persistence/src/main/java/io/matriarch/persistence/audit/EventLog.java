@@ -1,11 +1,9 @@
 package io.matriarch.persistence.audit;
 
-
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
-import java.time.Instant;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.journal.Statements;
 import io.matriarch.persistence.journal.Transactions;

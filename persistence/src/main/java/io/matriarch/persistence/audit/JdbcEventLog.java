@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.journal.Transactions;
 import io.matriarch.persistence.serialization.JournalCodec;
@@ -10,7 +9,6 @@ import io.matriarch.protocol.id.ClusterName;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.matriarch.persistence.audit;
 
-
 import io.matriarch.persistence.audit.EventLog.Entry;
 import io.matriarch.persistence.audit.EventLog.StateAt;
-import io.matriarch.protocol.value.Require;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.value.Require;
 import java.time.Instant;
 import java.util.Iterator;
 

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Instant;
 import java.util.ArrayList;

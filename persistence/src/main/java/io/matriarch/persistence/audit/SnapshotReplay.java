@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 import io.matriarch.persistence.audit.EventLog.Entry;
 import io.matriarch.persistence.audit.EventLog.StateAt;
 import io.matriarch.protocol.id.ClusterName;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 /** An event that this version cannot read; the message names its place in the journal and its manifest. */
 public final class UnreadableEventException extends RuntimeException {
 

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.matriarch.persistence.audit.EventLog.StateAt;

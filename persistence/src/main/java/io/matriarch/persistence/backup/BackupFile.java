@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

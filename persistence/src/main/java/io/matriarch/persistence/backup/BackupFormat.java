@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

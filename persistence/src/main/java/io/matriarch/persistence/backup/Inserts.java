@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import io.matriarch.persistence.journal.JournalException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

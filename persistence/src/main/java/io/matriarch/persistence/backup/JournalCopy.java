@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.audit.UnreadableEventException;
@@ -34,8 +33,7 @@ public final class JournalCopy {
      * @param events of each cluster; all of them have been replayed
      * @param key what was done about the key of its secrets
      */
-    public record Copied(
-            SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, KeyTransfer.Result key) {}
+    public record Copied(SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, KeyTransfer.Result key) {}
 
     /** Writes the journal as of one moment, while others go on writing to it. Leaves {@code out} open. */
     public static void backup(DataSource journal, OutputStream out, Progress progress) throws IOException {
@@ -177,7 +175,8 @@ public final class JournalCopy {
         }
     }
 
-    private static void compare(Tables tables, RowDigests expected, Progress progress) throws IOException, SQLException {
+    private static void compare(Tables tables, RowDigests expected, Progress progress)
+            throws IOException, SQLException {
         var actual = new RowDigests();
         tables.copyTo(actual.and(new ProgressSink("rows compared", expected.rows(), progress)));
         expected.tables().forEach((name, table) -> {

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 /** Receives the progress of a copy. Called for every row, so it must be cheap. */
 public interface Progress {
 

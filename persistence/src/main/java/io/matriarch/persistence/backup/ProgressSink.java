@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.serialization.JournalCodec;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import io.matriarch.persistence.secret.SecretTable;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.backup;
 
-
 import io.matriarch.persistence.journal.JournalException;
 import java.io.IOException;
 import java.sql.Connection;

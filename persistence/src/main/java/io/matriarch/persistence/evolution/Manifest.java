@@ -1,6 +1,5 @@
 package io.matriarch.persistence.evolution;
 
-
 import io.matriarch.protocol.value.Require;
 import java.util.regex.Pattern;
 

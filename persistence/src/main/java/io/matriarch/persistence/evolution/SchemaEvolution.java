@@ -1,6 +1,5 @@
 package io.matriarch.persistence.evolution;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.protocol.value.Require;
 import java.util.Collection;

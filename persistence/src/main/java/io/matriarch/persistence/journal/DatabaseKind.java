@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 /** The databases that can hold a journal. */
 enum DatabaseKind {
     /** A file of this machine, open in one process. */

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

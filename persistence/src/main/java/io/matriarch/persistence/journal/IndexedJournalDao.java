@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import akka.persistence.jdbc.config.JournalConfig;
 import akka.persistence.jdbc.journal.dao.DefaultJournalDao;
 import akka.serialization.Serialization;

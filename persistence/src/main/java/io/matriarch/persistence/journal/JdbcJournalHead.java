@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

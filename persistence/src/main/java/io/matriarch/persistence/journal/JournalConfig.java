@@ -1,8 +1,7 @@
 package io.matriarch.persistence.journal;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.value.Require;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

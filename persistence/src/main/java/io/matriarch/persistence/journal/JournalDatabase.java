@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import akka.actor.setup.Setup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 

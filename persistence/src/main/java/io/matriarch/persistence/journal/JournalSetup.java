@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import akka.actor.setup.Setup;
 import akka.persistence.jdbc.db.SlickDatabase;
 

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;

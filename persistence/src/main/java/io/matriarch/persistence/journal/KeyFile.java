@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import java.nio.file.Path;
 
 /**

@@ -1,8 +1,7 @@
 package io.matriarch.persistence.journal;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Require;
 
 /** Persistence ids, such as {@code cluster|pg-test}, in the form that Akka's sharding uses. */
 public final class PersistenceIds {

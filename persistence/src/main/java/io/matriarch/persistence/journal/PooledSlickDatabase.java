@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import akka.persistence.jdbc.db.SlickDatabase;
 import javax.sql.DataSource;
 import scala.Option;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Consumer;

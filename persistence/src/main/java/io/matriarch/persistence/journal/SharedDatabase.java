@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import akka.actor.ActorSystem;
 import akka.persistence.jdbc.db.SlickDatabase;
 import akka.persistence.jdbc.db.SlickDatabaseProvider;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 /**
  * How often a snapshot is written, which keeps recovery and replay short. Events are never deleted: the audit needs
  * them all, and an unreadable snapshot is skipped.

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

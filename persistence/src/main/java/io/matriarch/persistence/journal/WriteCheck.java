@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import com.zaxxer.hikari.HikariDataSource;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.projection;
 
-
 import akka.NotUsed;
 import akka.stream.javadsl.Source;
 import io.matriarch.persistence.audit.EventLog;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.projection;
 
-
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.japi.Pair;
@@ -11,9 +10,9 @@ import akka.persistence.query.EventEnvelope;
 import akka.persistence.query.PersistenceQuery;
 import akka.stream.javadsl.Source;
 import io.matriarch.persistence.audit.EventLog;
+import io.matriarch.persistence.journal.IndexedJournalDao;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.journal.SharedDatabase;
-import io.matriarch.persistence.journal.IndexedJournalDao;
 import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;

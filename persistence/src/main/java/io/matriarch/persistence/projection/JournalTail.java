@@ -1,6 +1,5 @@
 package io.matriarch.persistence.projection;
 
-
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.PersistenceIds;

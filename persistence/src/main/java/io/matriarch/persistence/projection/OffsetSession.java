@@ -1,6 +1,5 @@
 package io.matriarch.persistence.projection;
 
-
 import akka.japi.function.Function;
 import akka.projection.jdbc.JdbcSession;
 import io.matriarch.persistence.journal.JournalException;

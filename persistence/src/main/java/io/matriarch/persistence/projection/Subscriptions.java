@@ -1,6 +1,5 @@
 package io.matriarch.persistence.projection;
 
-
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;

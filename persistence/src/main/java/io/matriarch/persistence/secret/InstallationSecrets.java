@@ -1,6 +1,5 @@
 package io.matriarch.persistence.secret;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import java.util.function.Supplier;
 

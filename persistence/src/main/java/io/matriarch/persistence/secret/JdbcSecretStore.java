@@ -1,9 +1,8 @@
 package io.matriarch.persistence.secret;
 
-
 import io.matriarch.persistence.journal.Transactions;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

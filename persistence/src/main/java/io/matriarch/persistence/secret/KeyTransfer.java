@@ -1,6 +1,5 @@
 package io.matriarch.persistence.secret;
 
-
 import io.matriarch.persistence.journal.JournalException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.secret;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.matriarch.persistence.journal.JournalException;

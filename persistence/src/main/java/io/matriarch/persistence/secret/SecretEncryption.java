@@ -1,6 +1,5 @@
 package io.matriarch.persistence.secret;
 
-
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
@@ -41,7 +40,8 @@ public final class SecretEncryption {
      *     {@linkplain #isPending pending}
      * @param ifOld as for {@link JournalDatabase#openToServe}, with the secrets to read
      */
-    public static SecretEncryption open(JournalConfig config, boolean shared, SecureRandom random, BiConsumer<DataSource, SecretStore> ifOld) {
+    public static SecretEncryption open(
+            JournalConfig config, boolean shared, SecureRandom random, BiConsumer<DataSource, SecretStore> ifOld) {
         var database = JournalDatabase.openToServe(config, old -> ifOld.accept(old, asTheyAre(config, old, random)));
         try {
             var table = new Transactions(database.dataSource()).run("read the secrets", SecretTable::read);
@@ -60,7 +60,9 @@ public final class SecretEncryption {
 
     /** Creates no key, and encrypts nothing. */
     private static SecretStore asTheyAre(JournalConfig config, DataSource database, SecureRandom random) {
-        var used = new Transactions(database).run("read the secrets", SecretTable::read).keyIds();
+        var used = new Transactions(database)
+                .run("read the secrets", SecretTable::read)
+                .keyIds();
         if (used.isEmpty()) {
             return new JdbcSecretStore(database, random);
         }

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.secret;
 
-
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;

@@ -1,12 +1,10 @@
 package io.matriarch.persistence.secret;
 
-
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** Passwords of clusters, with a revision that counts their changes. Calls block; not for actors. */
 public interface SecretStore {

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.serialization;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.protocol.access.Attribution;

@@ -1,11 +1,10 @@
 package io.matriarch.persistence.serialization;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.state.ClusterState;
 
 /**
  * The JSON of events and states in the API: that of the journal, with an event's manifest name first as {@code type}.

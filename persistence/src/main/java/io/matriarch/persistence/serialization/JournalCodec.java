@@ -1,6 +1,5 @@
 package io.matriarch.persistence.serialization;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,8 +8,8 @@ import io.matriarch.persistence.evolution.SchemaEvolution;
 import io.matriarch.persistence.evolution.SchemaEvolution.Versioned;
 import io.matriarch.persistence.evolution.Upcaster;
 import io.matriarch.protocol.access.Attribution;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

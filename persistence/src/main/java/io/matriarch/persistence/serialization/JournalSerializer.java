@@ -1,9 +1,8 @@
 package io.matriarch.persistence.serialization;
 
-
 import akka.serialization.SerializerWithStringManifest;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.state.ClusterState;
 import java.io.NotSerializableException;
 
 /** What Akka calls to write events and snapshots; {@code reference.conf} binds it. */

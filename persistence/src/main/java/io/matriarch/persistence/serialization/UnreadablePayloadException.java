@@ -1,6 +1,5 @@
 package io.matriarch.persistence.serialization;
 
-
 /** A payload that this release cannot read; the message names its manifest and the cause. */
 public final class UnreadablePayloadException extends RuntimeException {
 

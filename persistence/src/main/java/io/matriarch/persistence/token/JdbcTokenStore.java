@@ -1,6 +1,5 @@
 package io.matriarch.persistence.token;
 
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.persistence.journal.PersistenceIds;

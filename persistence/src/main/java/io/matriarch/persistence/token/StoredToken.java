@@ -1,6 +1,5 @@
 package io.matriarch.persistence.token;
 
-
 import io.matriarch.protocol.access.Caller;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.token;
 
-
 import io.matriarch.protocol.access.Attribution;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.audit;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.audit.EventLog.StateAt;
@@ -66,7 +65,8 @@ class ReplayIndexTest {
             for (var point = 0; point < 55; point++) {
                 var time = Instant.EPOCH.plusSeconds(point);
                 assertThat(index.at(CLUSTER, point)).isEqualTo(log.at(CLUSTER, point));
-                assertThat(index.at(CLUSTER, time)).isEqualTo(Replay.asOf(Replay.nothing(CLUSTER), journal.iterator(), time));
+                assertThat(index.at(CLUSTER, time))
+                        .isEqualTo(Replay.asOf(Replay.nothing(CLUSTER), journal.iterator(), time));
             }
             append(1 + count + random.nextInt(10));
         }
@@ -83,7 +83,8 @@ class ReplayIndexTest {
             for (var point = 0; point < 65; point++) {
                 var time = Instant.EPOCH.plusSeconds(point);
                 assertThat(index.at(CLUSTER, point)).isEqualTo(log.at(CLUSTER, point));
-                assertThat(index.at(CLUSTER, time)).isEqualTo(Replay.asOf(Replay.nothing(CLUSTER), journal.iterator(), time));
+                assertThat(index.at(CLUSTER, time))
+                        .isEqualTo(Replay.asOf(Replay.nothing(CLUSTER), journal.iterator(), time));
             }
             assertThat(index.at(CLUSTER, Long.MAX_VALUE)).isEqualTo(log.at(CLUSTER, Long.MAX_VALUE));
         }

@@ -1,15 +1,14 @@
 package io.matriarch.persistence.audit;
 
-
 import static io.matriarch.persistence.testing.SampleEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.persistence.audit.EventLog.Entry;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,8 @@ class ReplayTest {
 
     @Test
     void takesAllEventsUpToTheLastOneBeforeATime() {
-        var state = Replay.asOf(Replay.nothing(CLUSTER), pausedThenResumedByASlowClock.iterator(), TIME.minusMillis(10));
+        var state =
+                Replay.asOf(Replay.nothing(CLUSTER), pausedThenResumedByASlowClock.iterator(), TIME.minusMillis(10));
         assertThat(state.sequence()).isEqualTo(2);
         assertThat(state.state().paused()).isFalse();
     }

@@ -1,13 +1,12 @@
 package io.matriarch.persistence.audit;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.persistence.audit.EventLog.StateAt;
 import io.matriarch.persistence.audit.Verification.Difference;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import org.junit.jupiter.api.Test;
 
 class VerificationTest {

@@ -1,8 +1,5 @@
 package io.matriarch.persistence.backup;
 
-import io.matriarch.persistence.testing.RunningJournal;
-import io.matriarch.persistence.testing.SampleEvents;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,14 +14,16 @@ import io.matriarch.persistence.projection.Subscriptions;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.persistence.secret.KeyTransfer;
 import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.persistence.testing.RunningJournal;
+import io.matriarch.persistence.testing.SampleEvents;
+import io.matriarch.persistence.testing.TestPostgres;
 import io.matriarch.persistence.token.JdbcTokenStore;
 import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.persistence.testing.TestPostgres;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -74,7 +73,8 @@ class JournalCopyIT {
             new JdbcAuditLog(running.database.dataSource()).export(true);
             new Subscriptions(running.database.dataSource()).register("webhook-pager", Instant.EPOCH);
             state = running.state(cluster);
-            backup.create(out -> JournalCopy.backup(running.database.dataSource(), out, Progress.NONE), false, Progress.NONE);
+            backup.create(
+                    out -> JournalCopy.backup(running.database.dataSource(), out, Progress.NONE), false, Progress.NONE);
         }
     }
 
@@ -95,7 +95,8 @@ class JournalCopyIT {
         var file = new BackupFile(directory.resolve("shared.bak"));
         file.create(out -> JournalCopy.backup(shared, out, Progress.NONE), false, Progress.NONE);
         var single = empty("h2");
-        assertThat(JournalCopy.restore(file, single, keyOf(single), Progress.NONE)).isEqualTo(migrated);
+        assertThat(JournalCopy.restore(file, single, keyOf(single), Progress.NONE))
+                .isEqualTo(migrated);
 
         for (var copy : List.of(shared, single)) {
             try (var running = RunningJournal.start(copy)) {
@@ -113,7 +114,8 @@ class JournalCopyIT {
     @ValueSource(strings = {"h2", "postgresql"})
     void aBackupIsOfOneMomentAndBlocksNoWriter(String kind) throws Exception {
         var journal = empty(kind);
-        var before = JournalCopy.restore(backup, journal, keyOf(journal), Progress.NONE).rows();
+        var before = JournalCopy.restore(backup, journal, keyOf(journal), Progress.NONE)
+                .rows();
         try (var database = JournalDatabase.open(journal)) {
             var written = new AtomicLong();
             Progress writing = (_, _, _) -> {
@@ -168,7 +170,9 @@ class JournalCopyIT {
         assertThatThrownBy(() -> JournalCopy.migrate(source, target, keyOf(target), Progress.NONE))
                 .hasMessageContainingAll("unknown.v1", "nothing was changed");
 
-        assertThat(JournalCopy.restore(backup, target, keyOf(target), Progress.NONE).events()).containsKey(CLUSTER);
+        assertThat(JournalCopy.restore(backup, target, keyOf(target), Progress.NONE)
+                        .events())
+                .containsKey(CLUSTER);
     }
 
     @Test
@@ -179,7 +183,8 @@ class JournalCopyIT {
             execute(database, "CREATE TABLE matriarch_later AS SELECT 1 AS id; CREATE TABLE of_others AS SELECT now()");
         }
 
-        assertThat(file.create(out -> JournalCopy.backup(journal, out, Progress.NONE), false, Progress.NONE).rows())
+        assertThat(file.create(out -> JournalCopy.backup(journal, out, Progress.NONE), false, Progress.NONE)
+                        .rows())
                 .containsEntry("matriarch_later", 1L)
                 .doesNotContainKey("of_others");
         assertThatThrownBy(() -> JournalCopy.restore(file, empty("h2"), keyOf(empty("h2")), Progress.NONE))

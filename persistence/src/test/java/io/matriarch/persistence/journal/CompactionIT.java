@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.postgres.Secret;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.journal;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 

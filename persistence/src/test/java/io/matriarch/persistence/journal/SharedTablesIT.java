@@ -1,14 +1,13 @@
 package io.matriarch.persistence.journal;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.journal.IdempotencyKeys.Attempt;
 import io.matriarch.persistence.journal.IdempotencyKeys.Claim;
 import io.matriarch.persistence.journal.IdempotencyKeys.Response;
 import io.matriarch.persistence.journal.OrchestratorRegistry.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.persistence.testing.TestPostgres;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,11 +1,10 @@
 package io.matriarch.persistence.projection;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.testing.SampleEvents;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import org.junit.jupiter.api.Test;
 
 class EventTagsTest {

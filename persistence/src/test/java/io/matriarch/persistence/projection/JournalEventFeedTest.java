@@ -1,14 +1,13 @@
 package io.matriarch.persistence.projection;
 
-import io.matriarch.persistence.testing.RunningJournal;
-import io.matriarch.persistence.testing.SampleEvents;
-
 import static io.matriarch.persistence.testing.SampleEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Sink;
 import io.matriarch.persistence.audit.EventLog.Entry;
 import io.matriarch.persistence.journal.JournalConfig;
+import io.matriarch.persistence.testing.RunningJournal;
+import io.matriarch.persistence.testing.SampleEvents;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;

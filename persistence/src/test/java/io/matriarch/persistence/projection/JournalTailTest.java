@@ -1,6 +1,5 @@
 package io.matriarch.persistence.projection;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.journal.JournalConfig;

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.secret;
 
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,9 +14,9 @@ import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.KeyFile;
 import io.matriarch.persistence.journal.Transactions;
 import io.matriarch.persistence.secret.KeyTransfer.Outcome;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.persistence.testing.TestPostgres;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

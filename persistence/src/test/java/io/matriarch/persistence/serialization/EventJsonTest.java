@@ -1,17 +1,16 @@
 package io.matriarch.persistence.serialization;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.matriarch.persistence.testing.SampleEvents;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
-import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BundleSpec;
-import io.matriarch.protocol.spec.DatabaseSettings;
 import io.matriarch.protocol.backup.S3Spec;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.spec.DatabaseSettings;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -69,7 +68,8 @@ class EventJsonTest {
 
     @Test
     void namesWhoStreamsOnlyWhereThatIsNotTheUsualRole() throws JsonProcessingException {
-        var usual = JournalJson.MAPPER.writeValueAsString(DatabaseSettings.NONE.withReplicationRole(DatabaseSettings.DEFAULT_REPLICATOR));
+        var usual = JournalJson.MAPPER.writeValueAsString(
+                DatabaseSettings.NONE.withReplicationRole(DatabaseSettings.DEFAULT_REPLICATOR));
         assertThat(usual).doesNotContain("replicator");
         assertThat(JournalJson.MAPPER.readValue(usual, DatabaseSettings.class)).isEqualTo(DatabaseSettings.NONE);
 

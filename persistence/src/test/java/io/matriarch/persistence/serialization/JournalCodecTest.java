@@ -1,14 +1,13 @@
 package io.matriarch.persistence.serialization;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.persistence.evolution.Manifest;
 import io.matriarch.persistence.evolution.Upcaster;
-import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
+import io.matriarch.persistence.testing.SampleEvents;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
+import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,13 @@ class JournalCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "cluster-paused", "io.matriarch.protocol.event.LifecycleEvents.ClusterPaused", "cluster-paused.v0"})
+    @ValueSource(
+            strings = {
+                "",
+                "cluster-paused",
+                "io.matriarch.protocol.event.LifecycleEvents.ClusterPaused",
+                "cluster-paused.v0"
+            })
     void refusesWhatIsNoManifestOfOurs(String manifest) {
         assertThatExceptionOfType(UnreadablePayloadException.class)
                 .isThrownBy(() -> codec.decodeEvent(manifest, bytes("{}")))

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,8 +19,8 @@ import io.matriarch.persistence.token.StoredToken;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.access.Caller;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;

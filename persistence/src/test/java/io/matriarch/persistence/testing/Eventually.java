@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

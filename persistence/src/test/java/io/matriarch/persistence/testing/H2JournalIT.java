@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import static io.matriarch.persistence.testing.SampleEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

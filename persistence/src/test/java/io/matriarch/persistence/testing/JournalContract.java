@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import static io.matriarch.persistence.testing.Eventually.eventually;
 import static io.matriarch.persistence.testing.SampleEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,10 +22,10 @@ import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.projection.EventTags;
 import io.matriarch.persistence.projection.JournalEventFeed;
 import io.matriarch.persistence.secret.JdbcSecretStore;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.state.ClusterState;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
@@ -130,10 +129,14 @@ abstract class JournalContract {
             assertThat(log.read(CLUSTER, 3, 2)).containsExactly(new Entry(3, STORY.get(2)), new Entry(4, STORY.get(3)));
             assertThat(log.at(CLUSTER, 7).state()).isEqualTo(fold(7));
             assertThat(log.at(CLUSTER, 1_000).sequence()).isEqualTo(STORY.size());
-            assertThat(new ReplayIndex(log).at(CLUSTER, STORY.get(12).at()).sequence()).isEqualTo(13);
-            assertThat(new ReplayIndex(log).at(CLUSTER, SampleEvents.START.minusNanos(1)).sequence())
+            assertThat(new ReplayIndex(log).at(CLUSTER, STORY.get(12).at()).sequence())
+                    .isEqualTo(13);
+            assertThat(new ReplayIndex(log)
+                            .at(CLUSTER, SampleEvents.START.minusNanos(1))
+                            .sequence())
                     .isZero();
-            assertThat(Verification.of(journal.state(actor), log.at(CLUSTER, STORY.size()))).isEqualTo(new Verification.Holds(STORY.size()));
+            assertThat(Verification.of(journal.state(actor), log.at(CLUSTER, STORY.size())))
+                    .isEqualTo(new Verification.Holds(STORY.size()));
         }
     }
 

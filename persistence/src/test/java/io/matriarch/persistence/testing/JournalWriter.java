@@ -1,12 +1,11 @@
 package io.matriarch.persistence.testing;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.persistence.journal.JournalConfig;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -94,7 +93,13 @@ final class JournalWriter implements AutoCloseable {
             var cluster = journal.cluster(SampleEvents.CLUSTER);
             // Ends with its parent, which reads what is printed.
             for (var event = 0; !System.out.checkError(); event++) {
-                var joined = new InstanceJoined(SampleEvents.CLUSTER.instance(event), new Timeline(1), "streams", Optional.empty(), Optional.empty(), SampleEvents.at(event));
+                var joined = new InstanceJoined(
+                        SampleEvents.CLUSTER.instance(event),
+                        new Timeline(1),
+                        "streams",
+                        Optional.empty(),
+                        Optional.empty(),
+                        SampleEvents.at(event));
                 System.out.println(journal.record(cluster, List.of(joined)) + ".");
             }
         }

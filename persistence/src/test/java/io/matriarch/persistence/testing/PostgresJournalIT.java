@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import static io.matriarch.persistence.testing.SampleEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -12,10 +11,10 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.secret.KeyTransfer;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.postgres.Secret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -135,7 +134,11 @@ class PostgresJournalIT extends JournalContract {
         }
         var target = emptyJournal();
 
-        var copied = JournalCopy.restore(new BackupFile(directory.resolve("backup")), target, new KeyTransfer(Optional.empty(), target.keyFile().path(), new SecureRandom()), Progress.NONE);
+        var copied = JournalCopy.restore(
+                new BackupFile(directory.resolve("backup")),
+                target,
+                new KeyTransfer(Optional.empty(), target.keyFile().path(), new SecureRandom()),
+                Progress.NONE);
 
         assertThat(copied.events()).containsEntry(CLUSTER, 3L);
         try (var journal = RunningJournal.start(target)) {

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -16,9 +15,9 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import io.matriarch.persistence.audit.EventLog.StateAt;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.persistence.projection.EventTags;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Set;
 import java.util.function.Consumer;
 

@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.javadsl.Sink;
@@ -14,18 +13,18 @@ import io.matriarch.persistence.projection.JournalEventFeed;
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;
 import io.matriarch.persistence.serialization.JournalSerializer;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -127,7 +126,13 @@ class ReplayBenchmark {
                     at);
         }
         return sequence % 2 == 0
-                ? new InstanceJoined(CLUSTER.instance(2), new Timeline(1), "streaming from the leader", Optional.empty(), Optional.empty(), at)
+                ? new InstanceJoined(
+                        CLUSTER.instance(2),
+                        new Timeline(1),
+                        "streaming from the leader",
+                        Optional.empty(),
+                        Optional.empty(),
+                        at)
                 : new InstanceLost(CLUSTER.instance(2), "its agent is unreachable", at);
     }
 }

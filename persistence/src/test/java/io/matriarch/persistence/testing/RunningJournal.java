@@ -1,6 +1,5 @@
 package io.matriarch.persistence.testing;
 
-
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorRef;

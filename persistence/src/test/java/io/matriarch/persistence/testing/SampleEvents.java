@@ -1,33 +1,18 @@
 package io.matriarch.persistence.testing;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LogPosition;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
-import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JobEvents.BranchOpened;
+import io.matriarch.protocol.backup.ArchiveHealth;
+import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.disk.DiskStep;
+import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
 import io.matriarch.protocol.event.CatalogEvents.CatalogRepaired;
-import io.matriarch.protocol.event.JournalEvents.ClockCorrected;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerStopped;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerUnverified;
-import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.EtcdEvents.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdEvents.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
@@ -35,13 +20,20 @@ import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
+import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
-import io.matriarch.protocol.handover.HandoverKind;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
-import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
@@ -51,28 +43,24 @@ import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceEvents.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
+import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
-import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
-import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
-import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
-import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
-import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.JobEvents.PageDamageChanged;
-import io.matriarch.protocol.event.RotationEvents.PasswordRotationAbandoned;
-import io.matriarch.protocol.event.RotationEvents.PasswordRotationCompleted;
-import io.matriarch.protocol.event.RotationEvents.PasswordRotationStarted;
-import io.matriarch.protocol.event.RotationEvents.PasswordsDistributed;
-import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
-import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
-import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
+import io.matriarch.protocol.event.JournalEvents.ClockCorrected;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
@@ -80,23 +68,38 @@ import io.matriarch.protocol.event.RolloutEvents.ScheduleCancelled;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleCreated;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleSkipped;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleTriggered;
+import io.matriarch.protocol.event.RotationEvents.PasswordRotationAbandoned;
+import io.matriarch.protocol.event.RotationEvents.PasswordRotationCompleted;
+import io.matriarch.protocol.event.RotationEvents.PasswordRotationStarted;
+import io.matriarch.protocol.event.RotationEvents.PasswordsDistributed;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchEnded;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.event.TaskEvents.SystemRestored;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.event.SwitchoverEvents.TerminationDecided;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.TaskEvents.SystemRestored;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PhaseDuration.Phase;
+import io.matriarch.protocol.handover.HandoverKind;
+import io.matriarch.protocol.handover.HandoverStep;
+import io.matriarch.protocol.host.HostJob;
+import io.matriarch.protocol.host.HostOrder;
+import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.Epoch;
@@ -107,46 +110,42 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.DiscardedWal;
-import io.matriarch.protocol.wal.Rebuild;
-import io.matriarch.protocol.backup.ArchiveHealth;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.catalog.CatalogReport;
-import io.matriarch.protocol.disk.DiskStep;
-import io.matriarch.protocol.etcd.EtcdMove;
-import io.matriarch.protocol.host.HostJob;
-import io.matriarch.protocol.host.HostOrder;
-import io.matriarch.protocol.host.HostWork;
-import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.leadership.LogPosition;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.postgres.AccessRule;
+import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.postgres.DatabaseSpec;
+import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.ConsumerFinding;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.rollout.RestartPlan;
+import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.site.SiteSwitch;
 import io.matriarch.protocol.site.SiteToken;
-import io.matriarch.protocol.report.ConsumerFinding;
-import io.matriarch.protocol.postgres.AccessRule;
-import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.postgres.DatabaseSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
-import io.matriarch.protocol.backup.DrillSpec;
+import io.matriarch.protocol.spec.InstanceOverrides;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.spec.InstanceOverrides;
 import io.matriarch.protocol.spec.PatroniTags;
-import io.matriarch.protocol.rollout.RestartPlan;
-import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.postgres.RoleSpec;
-import io.matriarch.protocol.postgres.ServerVersion;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
+import io.matriarch.protocol.wal.DiscardedWal;
+import io.matriarch.protocol.wal.Rebuild;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -179,8 +178,21 @@ public final class SampleEvents {
                 new InstanceAdded(spec(2, DeclaredRole.REPLICA), at(2)),
                 new InstanceAdded(spec(3, DeclaredRole.OFFLINE), at(3)),
                 new BootstrapStarted(operation(1), FIRST, ONE, at(4)),
-                new BootstrapCompleted(operation(1), FIRST, ONE, new SystemIdentifier("7268616322854375442"), new Timeline(1), at(5), Optional.empty()),
-                new InstanceJoined(TWO, new Timeline(1), "streams from pg-test-1 and has caught up", Optional.empty(), Optional.empty(), at(6)),
+                new BootstrapCompleted(
+                        operation(1),
+                        FIRST,
+                        ONE,
+                        new SystemIdentifier("7268616322854375442"),
+                        new Timeline(1),
+                        at(5),
+                        Optional.empty()),
+                new InstanceJoined(
+                        TWO,
+                        new Timeline(1),
+                        "streams from pg-test-1 and has caught up",
+                        Optional.empty(),
+                        Optional.empty(),
+                        at(6)),
                 new InstanceLost(TWO, "it streams no more", at(7)),
                 new InstanceHealthChanged(TWO, Optional.of("replay stands still"), at(8)),
                 new InstanceRebuildRefused(InstanceId.parse("pg-test-9"), rebuild(Rebuild.Method.KEEP), at(8)),
@@ -562,8 +574,20 @@ public final class SampleEvents {
                 "UTF8",
                 "C",
                 new TreeMap<>(Map.of("work_mem", "16MB", "max_connections", "200")),
-                List.of(new RoleSpec(owner, 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())),
-                List.of(new DatabaseSpec(new DatabaseName("test"), Optional.of(owner), Optional.empty(), Optional.empty(), Optional.empty(), -1, false, List.of(), List.of(), Optional.empty(), Optional.empty())),
+                List.of(new RoleSpec(
+                        owner, 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())),
+                List.of(new DatabaseSpec(
+                        new DatabaseName("test"),
+                        Optional.of(owner),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        -1,
+                        false,
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty())),
                 List.of("http://10.10.10.2:2379"));
     }
 

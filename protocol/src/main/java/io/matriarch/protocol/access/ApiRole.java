@@ -1,6 +1,5 @@
 package io.matriarch.protocol.access;
 
-
 import io.matriarch.protocol.value.Schema;
 import java.util.Locale;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.access;
 
-
 import io.matriarch.protocol.value.Require;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.access;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import java.util.List;
 

@@ -1,12 +1,8 @@
 package io.matriarch.protocol.agent;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -14,10 +10,13 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.RecordedHistory;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.state.DeadlineWaiver;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.wal.RecordedHistory;
 import java.util.Optional;
 
 /**
@@ -79,7 +78,19 @@ public sealed interface Assignment {
                 Optional<OperationId> restored,
                 Optional<UpstreamSpec> upstream,
                 Optional<Timeline> timeline) {
-            this(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, timeline, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            this(
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    restored,
+                    upstream,
+                    timeline,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         /** One whose promotion takes the next timeline number that its server knows to be free. */
@@ -184,7 +195,22 @@ public sealed interface Assignment {
                 boolean leaderReady,
                 Optional<SystemIdentifier> system,
                 boolean quorum) {
-            this(epoch, leader, leaderAddress, leaderPort, leaderReady, system, quorum, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            this(
+                    epoch,
+                    leader,
+                    leaderAddress,
+                    leaderPort,
+                    leaderReady,
+                    system,
+                    quorum,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         /**

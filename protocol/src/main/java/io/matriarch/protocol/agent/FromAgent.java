@@ -1,15 +1,14 @@
 package io.matriarch.protocol.agent;
 
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.report.AgentReport;
-
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.drain.Reconnection;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
 

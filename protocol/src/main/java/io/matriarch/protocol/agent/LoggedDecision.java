@@ -1,9 +1,8 @@
 package io.matriarch.protocol.agent;
 
-
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

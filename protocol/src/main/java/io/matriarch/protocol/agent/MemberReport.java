@@ -1,8 +1,7 @@
 package io.matriarch.protocol.agent;
 
-import io.matriarch.protocol.report.AgentReport;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.report.AgentReport;
 import java.time.Duration;
 import java.util.Optional;
 

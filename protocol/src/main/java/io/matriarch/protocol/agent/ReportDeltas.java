@@ -1,6 +1,5 @@
 package io.matriarch.protocol.agent;
 
-
 import io.matriarch.protocol.report.AgentReport;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.matriarch.protocol.agent;
 
-import io.matriarch.protocol.report.ServerAge;
-
+import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.Replay;
@@ -9,8 +9,7 @@ import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import io.matriarch.protocol.report.PostgresReport.Upstream;
 import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.report.ResourceHeadroom.Disk;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.report.ServerAge;
 import io.matriarch.protocol.site.PeerServer;
 import io.matriarch.protocol.site.SiteReport;
 import java.time.Duration;

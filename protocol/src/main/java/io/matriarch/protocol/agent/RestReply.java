@@ -1,6 +1,5 @@
 package io.matriarch.protocol.agent;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;

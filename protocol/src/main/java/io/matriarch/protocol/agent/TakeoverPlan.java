@@ -1,6 +1,5 @@
 package io.matriarch.protocol.agent;
 
-
 /**
  * What the first agent on an adopted server needs before an orchestrator is connected to it: {@code adopted/takeover.json}.
  *

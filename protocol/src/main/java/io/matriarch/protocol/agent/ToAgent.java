@@ -1,23 +1,22 @@
 package io.matriarch.protocol.agent;
 
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.FailsafeRequest;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.matriarch.protocol.value.Require;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.drain.DrainOrder;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.drain.DrainOrder;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.ConsumerFinding;
-import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
+import io.matriarch.protocol.value.Require;
 import java.util.List;
 import java.util.Optional;
 
@@ -136,8 +135,7 @@ public sealed interface ToAgent {
      */
     record FindDrift(
             long question,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<CatalogObject>> drops) implements ToAgent {
-    }
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<CatalogObject>> drops) implements ToAgent {}
 
     /**
      * Carry out the open generation of the catalog. Only the primary is told, and it does not store the order.
@@ -163,8 +161,7 @@ public sealed interface ToAgent {
             long question,
             boolean archivesFirst,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreQuery> query)
-            implements ToAgent {
-    }
+            implements ToAgent {}
 
     /** Have PgBouncer renew its server connections; answered by {@link FromAgent.Reconnected}. */
     record Reconnect(long question) implements ToAgent {}

@@ -1,9 +1,8 @@
 package io.matriarch.protocol.backup;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import java.util.List;
 import java.util.Optional;

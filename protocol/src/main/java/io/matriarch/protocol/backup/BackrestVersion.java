@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,8 @@ public record BackupCatalog(
 
     /** The answer to a check that has found an obstacle. */
     public static BackupCatalog obstructed(String why, boolean laterTablespace) {
-        return new BackupCatalog(List.of(), List.of(), Optional.empty(), Optional.of(why), Optional.of(laterTablespace));
+        return new BackupCatalog(
+                List.of(), List.of(), Optional.empty(), Optional.of(why), Optional.of(laterTablespace));
     }
 
     /** Whether its obstacle rules out the other hosts too. */

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import java.util.List;
 
 /** The schedule of automatic backups. */

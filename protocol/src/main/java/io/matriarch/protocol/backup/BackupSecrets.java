@@ -1,8 +1,7 @@
 package io.matriarch.protocol.backup;
 
-import io.matriarch.protocol.postgres.Secret;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;

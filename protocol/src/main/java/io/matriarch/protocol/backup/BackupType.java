@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 /** How much of a cluster a backup copies. */
 public enum BackupType {
     /** All of it; needs no other backup. */

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Optional;

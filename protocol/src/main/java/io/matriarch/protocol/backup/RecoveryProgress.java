@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,10 +1,9 @@
 package io.matriarch.protocol.backup;
 
-
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.value.Require;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;

@@ -1,11 +1,10 @@
 package io.matriarch.protocol.backup;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.value.OnClockCorrection;
+import io.matriarch.protocol.value.Require;
 import java.util.Optional;
 
 /**

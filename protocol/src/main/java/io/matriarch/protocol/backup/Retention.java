@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import io.matriarch.protocol.wal.Destruction;
 import java.time.Duration;
 import java.time.Instant;

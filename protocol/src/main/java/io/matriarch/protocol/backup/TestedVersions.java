@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import java.util.Optional;
 
 /** The newest PostgreSQL and pgBackRest that the tests run. */

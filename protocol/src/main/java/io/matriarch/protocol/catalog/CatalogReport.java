@@ -1,8 +1,7 @@
 package io.matriarch.protocol.catalog;
 
-import io.matriarch.protocol.spec.CatalogObject;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.spec.CatalogObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

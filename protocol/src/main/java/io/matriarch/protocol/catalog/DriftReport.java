@@ -1,6 +1,5 @@
 package io.matriarch.protocol.catalog;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.spec.CatalogFindings;
 import io.matriarch.protocol.spec.CatalogObject;

@@ -1,20 +1,18 @@
 package io.matriarch.protocol.command;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.site.SiteRequest;
-import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** A request to one cluster. */
@@ -54,7 +52,6 @@ public sealed interface ClusterCommand {
     default boolean dryRun() {
         return false;
     }
-
 
     /**
      * Apply {@code spec}: register the cluster, add instances and change settings. Instances that the spec lacks stay;
@@ -181,8 +178,6 @@ public sealed interface ClusterCommand {
     /** Change the direction between two sites. */
     record Site(SiteRequest request, boolean dryRun) implements ClusterCommand {}
 
-
     /** Drain, maintain or replace the host of an instance. */
     record Host(InstanceId instance, HostRequest request, boolean dryRun) implements ClusterCommand {}
-
 }

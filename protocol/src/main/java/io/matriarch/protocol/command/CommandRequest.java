@@ -1,6 +1,5 @@
 package io.matriarch.protocol.command;
 
-
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.command;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.disk;
 
-
 /** The free bytes below which each stage begins on a file system of that size (docs/storage.md). */
 public record DiskLimits(long totalBytes) {
 

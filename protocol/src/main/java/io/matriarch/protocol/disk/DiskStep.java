@@ -1,6 +1,5 @@
 package io.matriarch.protocol.disk;
 
-
 import java.time.Instant;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.drain;
 
-
 import java.util.Optional;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.drain;
 
-
 import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 

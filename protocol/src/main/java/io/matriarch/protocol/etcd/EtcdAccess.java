@@ -1,8 +1,7 @@
 package io.matriarch.protocol.etcd;
 
-import io.matriarch.protocol.postgres.Secret;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.postgres.Secret;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.etcd;
 
-
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.time.Instant;

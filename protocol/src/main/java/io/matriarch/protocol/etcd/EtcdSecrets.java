@@ -1,6 +1,5 @@
 package io.matriarch.protocol.etcd;
 
-
 import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;

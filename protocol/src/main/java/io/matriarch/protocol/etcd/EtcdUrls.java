@@ -1,7 +1,6 @@
 package io.matriarch.protocol.etcd;
 
 import io.matriarch.protocol.spec.HostNames;
-
 import java.net.URI;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.etcd;
 
-
 import io.matriarch.protocol.value.Require;
 import java.time.Duration;
 

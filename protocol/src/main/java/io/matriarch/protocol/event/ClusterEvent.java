@@ -82,7 +82,6 @@ import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
-
 import java.time.Instant;
 
 /**

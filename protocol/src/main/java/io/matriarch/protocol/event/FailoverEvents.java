@@ -228,8 +228,7 @@ public interface FailoverEvents {
     }
 
     /** Too few standbys have detached in time, or the standby record has changed; {@code reason} has the numbers. */
-    record RevocationAbandoned(OperationId operation, Epoch epoch, String reason, Instant at)
-            implements ClusterEvent {}
+    record RevocationAbandoned(OperationId operation, Epoch epoch, String reason, Instant at) implements ClusterEvent {}
 
     /**
      * A failover was decided. No agent is told before this is in the journal. It also ends a restore, by promoting the

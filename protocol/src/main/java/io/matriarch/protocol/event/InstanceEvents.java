@@ -51,8 +51,7 @@ public interface InstanceEvents {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<QuarantinedWal> quarantined,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Epoch> lastRebuiltIn,
             Instant at)
-            implements ClusterEvent {
-    }
+            implements ClusterEvent {}
 
     /** An instance that had joined is unreachable, or has stopped streaming. */
     record InstanceLost(InstanceId instance, String reason, Instant at) implements ClusterEvent {}
@@ -62,8 +61,7 @@ public interface InstanceEvents {
      *
      * @param ailment the condition's text; absent if it is healthy
      */
-    record InstanceHealthChanged(InstanceId instance, Optional<String> ailment, Instant at)
-            implements ClusterEvent {}
+    record InstanceHealthChanged(InstanceId instance, Optional<String> ailment, Instant at) implements ClusterEvent {}
 
     /** An agent has started to rewind or clone its instance. */
     record InstanceRebuildStarted(InstanceId instance, Rebuild rebuild, Instant at) implements ClusterEvent {}

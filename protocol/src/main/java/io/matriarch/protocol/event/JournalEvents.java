@@ -41,8 +41,8 @@ public interface JournalEvents {
      * @param importedAt when the orchestrator copied them
      * @param at when the agent stored the first of these entries
      */
-    record AgentDecisionsImported(
-            InstanceId decider, LogPosition through, int events, Instant importedAt, Instant at) implements ClusterEvent {}
+    record AgentDecisionsImported(InstanceId decider, LogPosition through, int events, Instant importedAt, Instant at)
+            implements ClusterEvent {}
 
     /** A host has a configuration that this journal has not issued. Nothing is decided or sent to the agents until {@link ClusterAdopted}. */
     record JournalOutdated(List<Evidence> evidence, Instant at) implements ClusterEvent {

@@ -34,8 +34,7 @@ public interface LifecycleEvents {
             Timeline timeline,
             Instant at,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryProgress> recovered)
-            implements ClusterEvent {
-    }
+            implements ClusterEvent {}
 
     /**
      * Automatic failover is suspended.

@@ -1,8 +1,6 @@
 package io.matriarch.protocol.event;
 
-
 import io.matriarch.protocol.evidence.DecisionInputs;
-import java.time.Instant;
 import java.util.Optional;
 
 /** An event that records a decision about the primary, and can carry the inputs of that decision. */

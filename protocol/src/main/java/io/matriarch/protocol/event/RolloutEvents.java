@@ -36,8 +36,7 @@ public interface RolloutEvents {
     }
 
     /** An operation is to start at {@code due}. */
-    record ScheduleCreated(OperationId schedule, Maintenance what, Instant due, Instant at)
-            implements ClusterEvent {}
+    record ScheduleCreated(OperationId schedule, Maintenance what, Instant due, Instant at) implements ClusterEvent {}
 
     /**
      * A scheduled operation is due; the events that start it follow at once.
@@ -55,8 +54,7 @@ public interface RolloutEvents {
     record ScheduleCancelled(OperationId schedule, Maintenance what, Instant at) implements ClusterEvent {}
 
     /** A scheduled operation could not start on time, and will not be tried again. */
-    record ScheduleSkipped(OperationId schedule, Maintenance what, String reason, Instant at)
-            implements ClusterEvent {}
+    record ScheduleSkipped(OperationId schedule, Maintenance what, String reason, Instant at) implements ClusterEvent {}
 
     /**
      * Every instance that can be reached has the declared parameters.

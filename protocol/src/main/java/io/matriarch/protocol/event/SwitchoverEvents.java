@@ -124,6 +124,5 @@ public interface SwitchoverEvents {
     }
 
     /** The switchover is aborted. If the old primary had stopped, it is started again in a higher epoch. */
-    record SwitchoverAbandoned(OperationId operation, Epoch epoch, String reason, Instant at)
-            implements ClusterEvent {}
+    record SwitchoverAbandoned(OperationId operation, Epoch epoch, String reason, Instant at) implements ClusterEvent {}
 }

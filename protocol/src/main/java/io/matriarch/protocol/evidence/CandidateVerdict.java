@@ -1,10 +1,9 @@
 package io.matriarch.protocol.evidence;
 
-
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 
 /**

@@ -1,20 +1,19 @@
 package io.matriarch.protocol.evidence;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ZonePolicy;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.wal.DiscardableWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

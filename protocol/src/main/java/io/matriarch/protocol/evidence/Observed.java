@@ -1,17 +1,16 @@
 package io.matriarch.protocol.evidence;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.SlotReport;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.wal.WalPosition;
 import java.time.Duration;

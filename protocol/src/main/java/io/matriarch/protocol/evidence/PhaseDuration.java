@@ -1,6 +1,5 @@
 package io.matriarch.protocol.evidence;
 
-
 import java.time.Duration;
 
 /** How long one phase of a change of primary took. */

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.evidence;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 

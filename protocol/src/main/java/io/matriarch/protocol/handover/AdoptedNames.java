@@ -1,6 +1,5 @@
 package io.matriarch.protocol.handover;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.handover;
 
-
 /** Who manages a running cluster before and after a handover. */
 public enum HandoverKind {
     FROM_PATRONI,

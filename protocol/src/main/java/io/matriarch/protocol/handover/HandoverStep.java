@@ -1,6 +1,5 @@
 package io.matriarch.protocol.handover;
 
-
 import java.util.List;
 
 /** The steps of adoptions and releases. Each may be repeated. */

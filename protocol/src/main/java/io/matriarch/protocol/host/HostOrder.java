@@ -1,6 +1,5 @@
 package io.matriarch.protocol.host;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.host;
 
-
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.InstanceId;

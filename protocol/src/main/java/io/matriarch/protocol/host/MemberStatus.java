@@ -1,6 +1,5 @@
 package io.matriarch.protocol.host;
 
-
 /** Why a standby serves no reads, as its agent is told. Its pooler leads to the primary meanwhile. */
 public enum MemberStatus {
     SORTS_DIFFERENTLY,

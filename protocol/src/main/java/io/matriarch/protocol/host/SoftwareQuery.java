@@ -1,6 +1,5 @@
 package io.matriarch.protocol.host;
 
-
 import java.util.List;
 
 /** The SQL behind {@link Software}, for agents and for psql. It only reads, needs a superuser, and runs on a standby. */

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.id;
 
-
 /** Where new operation ids come from; injected, so that the simulator can repeat them. */
 @FunctionalInterface
 public interface IdGenerator {

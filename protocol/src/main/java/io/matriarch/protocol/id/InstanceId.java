@@ -1,10 +1,9 @@
 package io.matriarch.protocol.id;
 
-
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.value.Matches;
+import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.value.Schema;
 import java.util.regex.Pattern;
 

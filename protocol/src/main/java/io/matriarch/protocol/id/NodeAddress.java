@@ -1,6 +1,5 @@
 package io.matriarch.protocol.id;
 
-
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.matriarch.protocol.value.Require;

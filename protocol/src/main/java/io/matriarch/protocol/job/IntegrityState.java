@@ -1,11 +1,10 @@
 package io.matriarch.protocol.job;
-import io.matriarch.protocol.value.OnClockCorrection;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.value.OnClockCorrection;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

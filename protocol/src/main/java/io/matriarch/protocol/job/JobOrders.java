@@ -1,6 +1,5 @@
 package io.matriarch.protocol.job;
 
-
 import io.matriarch.protocol.backup.ArchiveHealth;
 import java.util.List;
 

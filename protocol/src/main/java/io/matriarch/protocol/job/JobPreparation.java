@@ -1,6 +1,5 @@
 package io.matriarch.protocol.job;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.wal.WalPosition;

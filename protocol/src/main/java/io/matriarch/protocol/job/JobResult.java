@@ -1,6 +1,5 @@
 package io.matriarch.protocol.job;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.value.NameList;
 import java.time.Duration;

@@ -1,9 +1,8 @@
 package io.matriarch.protocol.job;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.RecoveryProgress;
+import io.matriarch.protocol.id.OperationId;
 import java.util.Optional;
 
 /**

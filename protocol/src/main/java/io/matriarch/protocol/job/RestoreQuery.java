@@ -1,6 +1,5 @@
 package io.matriarch.protocol.job;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.backup.RestoreSpec;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.protocol.job;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.DrillSpec;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.leadership;
 
-
 import java.time.Instant;
 
 /**

@@ -1,15 +1,14 @@
 package io.matriarch.protocol.leadership;
 
-
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.time.Instant;
 import java.util.Optional;

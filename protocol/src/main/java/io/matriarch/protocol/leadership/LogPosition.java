@@ -1,6 +1,5 @@
 package io.matriarch.protocol.leadership;
 
-
 /**
  * An entry of the decision log that agents keep in etcd.
  *

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.leadership;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.leadership;
 
-
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;

@@ -1,9 +1,8 @@
 package io.matriarch.protocol.leadership;
 
-
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Require;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedSet;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.leadership;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Instant;
 import java.util.ArrayList;

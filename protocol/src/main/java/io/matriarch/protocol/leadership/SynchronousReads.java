@@ -1,10 +1,9 @@
 package io.matriarch.protocol.leadership;
 
-
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.DatabaseDetails;
-import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.postgres.RoleDetails;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -1,18 +1,17 @@
 package io.matriarch.protocol.member;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.backup.BackupSecrets;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.postgres.Secret;
-
-import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -120,7 +119,28 @@ public record AgentConfig(
             Optional<Boolean> paused,
             Optional<EtcdAccess> etcdAccess,
             Optional<Boolean> handsOff) {
-        this(instance, address, baseDirectory, binDirectory, etcdEndpoints, lease, settings, members, postgresPassword, replicationPassword, rolePasswords, backupSecrets, baselines, former, paused, etcdAccess, handsOff, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                backupSecrets,
+                baselines,
+                former,
+                paused,
+                etcdAccess,
+                handsOff,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Without a hands-off pause. */

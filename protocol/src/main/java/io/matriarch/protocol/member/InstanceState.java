@@ -1,14 +1,13 @@
 package io.matriarch.protocol.member;
-import io.matriarch.protocol.value.OnClockCorrection;
-
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.job.IntegrityState;
 import io.matriarch.protocol.disk.DiskStep;
 import io.matriarch.protocol.host.HostState;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.job.IntegrityState;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.value.OnClockCorrection;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -45,7 +44,16 @@ public record InstanceState(
             Instant since,
             Optional<String> ailment,
             Optional<InstanceTask> task) {
-        this(spec, membership, since, ailment, task, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                spec,
+                membership,
+                since,
+                ailment,
+                task,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public InstanceId id() {

@@ -1,9 +1,8 @@
 package io.matriarch.protocol.member;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.id.OperationId;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,16 +1,15 @@
 package io.matriarch.protocol.member;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.host.MemberStatus;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.host.MemberStatus;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.member;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;

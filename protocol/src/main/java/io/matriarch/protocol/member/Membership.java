@@ -1,6 +1,5 @@
 package io.matriarch.protocol.member;
 
-
 /** How far an instance has come in its cluster. */
 public enum Membership {
     /** Declared, and never seen streaming: being built. No candidate. */

@@ -1,7 +1,6 @@
 package io.matriarch.protocol.member;
 
 import io.matriarch.protocol.postgres.Secret;
-
 import io.matriarch.protocol.rollout.Schedule;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.member;
 
-
 import io.matriarch.protocol.backup.BackupType;
 
 /** What is done to one instance. */

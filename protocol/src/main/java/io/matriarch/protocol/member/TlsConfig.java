@@ -1,9 +1,8 @@
 package io.matriarch.protocol.member;
 
-import io.matriarch.protocol.postgres.Secret;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.postgres.SslMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import io.matriarch.protocol.id.RoleName;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import java.time.Instant;
 import java.util.Optional;
 

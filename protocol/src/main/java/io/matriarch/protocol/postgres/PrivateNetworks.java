@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import java.util.List;
 
 /** The networks that are not reachable from the internet: those of RFC 1918 and RFC 4193, and loopback. */

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.RoleName;
 import java.time.Duration;

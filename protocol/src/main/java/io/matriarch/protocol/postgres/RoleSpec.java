@@ -1,9 +1,8 @@
 package io.matriarch.protocol.postgres;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

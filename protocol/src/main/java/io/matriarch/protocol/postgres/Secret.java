@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.regex.Pattern;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import java.util.regex.Pattern;
 
 /** The parameters of PostgreSQL whose values can hold a secret. They are given to no port without a login, and not to etcd. */

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;

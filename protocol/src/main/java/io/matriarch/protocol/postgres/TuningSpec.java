@@ -1,6 +1,5 @@
 package io.matriarch.protocol.postgres;
 
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.value.Require;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.backup.ArchiveReport;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.backup.RecoveryProgress;
+import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.value.OnClockCorrection;
-import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.site.SiteReport;
-import io.matriarch.protocol.backup.RecoveryProgress;
+import io.matriarch.protocol.value.OnClockCorrection;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -196,7 +195,26 @@ public record AgentReport(
             Optional<ArchiveReport> archive,
             Optional<HostProbe> probe,
             Optional<Epoch> awaitsFirstWrite) {
-        this(sequence, instance, accepted, postgres, heldEpoch, authority, activity, outcomes, obstacle, pledged, ailment, troubles, appeal, archive, probe, awaitsFirstWrite, Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                sequence,
+                instance,
+                accepted,
+                postgres,
+                heldEpoch,
+                authority,
+                activity,
+                outcomes,
+                obstacle,
+                pledged,
+                ailment,
+                troubles,
+                appeal,
+                archive,
+                probe,
+                awaitsFirstWrite,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Without a probe, and not waiting for a first write. */

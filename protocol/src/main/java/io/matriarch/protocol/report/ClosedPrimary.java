@@ -1,6 +1,5 @@
 package io.matriarch.protocol.report;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.util.List;
 import java.util.Optional;

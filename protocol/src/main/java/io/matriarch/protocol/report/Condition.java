@@ -1,6 +1,5 @@
 package io.matriarch.protocol.report;
 
-
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.Collections;
 import java.util.List;

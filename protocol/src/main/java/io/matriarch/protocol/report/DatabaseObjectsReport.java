@@ -1,9 +1,8 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.member.PasswordChange;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.member.PasswordChange;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.report;
 
-
 import java.util.Optional;
 
 /** How an agent reports a frozen primary. It uses the state {@code UNKNOWN}, because earlier releases cannot read a new one. */

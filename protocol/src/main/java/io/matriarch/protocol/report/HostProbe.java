@@ -1,6 +1,5 @@
 package io.matriarch.protocol.report;
 
-
 import io.matriarch.protocol.id.NodeAddress;
 
 /** The result of a standby's TCP handshake with the PostgreSQL port of a primary from which it receives nothing. */

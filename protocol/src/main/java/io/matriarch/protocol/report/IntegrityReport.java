@@ -1,12 +1,11 @@
 package io.matriarch.protocol.report;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.host.Software;
-import io.matriarch.protocol.job.JobStatus;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.JobPreparation;
+import io.matriarch.protocol.job.JobStatus;
 import io.matriarch.protocol.leadership.DurabilityReport;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,7 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.member.Member;
-
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.Member;
 import java.time.Instant;
 import java.util.List;
 

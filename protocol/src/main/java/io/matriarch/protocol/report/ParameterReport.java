@@ -1,10 +1,9 @@
 package io.matriarch.protocol.report;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.postgres.ServerVersion;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Withers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -53,7 +52,19 @@ public record ParameterReport(
             Optional<Integer> substitute,
             Optional<List<String>> missing,
             Optional<DatabaseObjectsReport> contents) {
-        this(declared, pending, held, refused, substitute, missing, contents, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                declared,
+                pending,
+                held,
+                refused,
+                substitute,
+                missing,
+                contents,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** For a server that was given no parameters. */
@@ -110,8 +121,7 @@ public record ParameterReport(
 
     /** Whether ALTER SYSTEM has set the running value, so that no restart leads to the declared one. */
     public boolean keepsOverride(String name) {
-        return !pending.containsKey(name)
-                && overridden.orElse(List.of()).contains(name);
+        return !pending.containsKey(name) && overridden.orElse(List.of()).contains(name);
     }
 
     /** A message about the libraries that the host lacks. */

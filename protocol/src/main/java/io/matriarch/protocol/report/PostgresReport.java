@@ -1,13 +1,12 @@
 package io.matriarch.protocol.report;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.wal.QuarantinedWal;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.wal.QuarantinedWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.report;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.disk.DiskReport;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.report;
 
-
 /**
  * What a running server says of its clock and of its oldest data.
  *

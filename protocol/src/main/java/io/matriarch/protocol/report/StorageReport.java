@@ -1,12 +1,11 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.wal.DiscardedWal;
-import io.matriarch.protocol.wal.Rebuild;
-import io.matriarch.protocol.wal.WalDamage;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.LastLeader;
+import io.matriarch.protocol.wal.Rebuild;
+import io.matriarch.protocol.wal.WalDamage;
 import java.util.List;
 import java.util.Optional;
 

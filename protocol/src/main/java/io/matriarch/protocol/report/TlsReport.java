@@ -1,6 +1,5 @@
 package io.matriarch.protocol.report;
 
-
 import io.matriarch.protocol.member.TlsConfig.Offer;
 
 /**

@@ -1,11 +1,10 @@
 package io.matriarch.protocol.rollout;
 
-import io.matriarch.protocol.postgres.ServerVersion;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.postgres.ServerVersion;
 import java.util.Optional;
 
 /** An operation that can be previewed and scheduled. Stored in the journal. */

@@ -1,9 +1,8 @@
 package io.matriarch.protocol.rollout;
 
-import io.matriarch.protocol.postgres.ServerVersion;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.postgres.ServerVersion;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.rollout;
 
-
 /** Which instances a rolling restart is for. */
 public enum RestartScope {
     /** Every instance. */

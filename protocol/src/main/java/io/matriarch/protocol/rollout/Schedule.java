@@ -1,6 +1,5 @@
 package io.matriarch.protocol.rollout;
 
-
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.value.OnClockCorrection;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.sidecar;
 
-
 /**
  * HAProxy on each node of a cluster.
  *

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.sidecar;
 
-
 /**
  * Where the logs of a cluster go.
  *

@@ -1,9 +1,8 @@
 package io.matriarch.protocol.sidecar;
 
-import io.matriarch.protocol.postgres.RoleSpec;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.RoleSpec;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.sidecar;
 
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /** For how long a client keeps its server connection. */

@@ -1,12 +1,11 @@
 package io.matriarch.protocol.sidecar;
 
-import io.matriarch.protocol.postgres.AccessSpec;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.sidecar;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.value.Require;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.matriarch.protocol.sidecar;
 
-import io.matriarch.protocol.backup.BackupSpec;
-import io.matriarch.protocol.postgres.AccessSpec;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.AccessSpec;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,7 @@
 package io.matriarch.protocol.sidecar;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.value.Require;
 import java.util.Optional;
 
 /**

@@ -1,12 +1,11 @@
 package io.matriarch.protocol.site;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

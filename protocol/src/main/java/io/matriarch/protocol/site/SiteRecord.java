@@ -1,6 +1,5 @@
 package io.matriarch.protocol.site;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.NamedSetting;
@@ -24,8 +23,8 @@ public record SiteRecord(long generation, SiteRole role, Optional<SiteToken> tok
     public static SiteRecord of(ClusterSettings settings) {
         return settings.declared(NamedSetting.SITE_RECORD)
                 .flatMap(SiteRecord::parse)
-                .orElseGet(
-                        () -> of(0, settings.databaseSettings().upstream().isPresent() ? SiteRole.STANDBY : SiteRole.WRITABLE));
+                .orElseGet(() -> of(
+                        0, settings.databaseSettings().upstream().isPresent() ? SiteRole.STANDBY : SiteRole.WRITABLE));
     }
 
     /** Whether a site with this record forbids the other to write in that generation. On a tie neither may. */

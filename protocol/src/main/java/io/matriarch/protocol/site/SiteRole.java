@@ -1,6 +1,5 @@
 package io.matriarch.protocol.site;
 
-
 import java.util.Locale;
 
 /** What a cluster is in its pair. */

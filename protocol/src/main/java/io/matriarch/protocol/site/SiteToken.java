@@ -1,6 +1,5 @@
 package io.matriarch.protocol.site;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;

@@ -1,8 +1,7 @@
 package io.matriarch.protocol.spec;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.value.Require;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.List;

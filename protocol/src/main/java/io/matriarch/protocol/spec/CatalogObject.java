@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.DatabaseName;
 import io.matriarch.protocol.postgres.DatabaseDetails.Absent;

@@ -1,18 +1,17 @@
 package io.matriarch.protocol.spec;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.id.DatabaseName;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.DatabaseSpec;
 import io.matriarch.protocol.postgres.RoleSpec;
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.sidecar.MetricsSpec;
 import io.matriarch.protocol.sidecar.SidecarSettings;
-
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.value.OnClockCorrection;
 import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.id.DatabaseName;
-import io.matriarch.protocol.id.RoleName;
-import io.matriarch.protocol.value.OnClockCorrection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +94,24 @@ public record ClusterSettings(
             List<RoleSpec> roles,
             List<DatabaseSpec> databases,
             List<String> etcdEndpoints) {
-        this(rto, rpoBytes, namespace, port, restPort, majorVersion, checksums, encoding, locale, parameters, roles, databases, etcdEndpoints, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                rto,
+                rpoBytes,
+                namespace,
+                port,
+                restPort,
+                majorVersion,
+                checksums,
+                encoding,
+                locale,
+                parameters,
+                roles,
+                databases,
+                etcdEndpoints,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The sidecar settings. */
@@ -268,6 +284,7 @@ public record ClusterSettings(
         var dated = withRoles(roles.stream()
                 .map(role -> role.mapDetails(details -> details.datedAt(now)))
                 .toList());
-        return interior.map(databaseSettings -> dated.withInterior(databaseSettings.datedAt(now))).orElse(dated);
+        return interior.map(databaseSettings -> dated.withInterior(databaseSettings.datedAt(now)))
+                .orElse(dated);
     }
 }

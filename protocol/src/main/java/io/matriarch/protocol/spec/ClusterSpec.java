@@ -1,10 +1,9 @@
 package io.matriarch.protocol.spec;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Require;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,15 +1,14 @@
 package io.matriarch.protocol.spec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.backup.PitrSource;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.AccessSpec;
 import io.matriarch.protocol.postgres.DefaultPrivilege;
 import io.matriarch.protocol.postgres.PendingDrop;
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.postgres.UpstreamSpec;
-
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.value.Withers;
-import io.matriarch.protocol.id.RoleName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +39,8 @@ public record DatabaseSettings(
     public static final RoleName DEFAULT_REPLICATOR = new RoleName("replicator");
 
     /** Nothing but PostgreSQL's defaults. */
-    public static final DatabaseSettings NONE = new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.empty());
+    public static final DatabaseSettings NONE =
+            new DatabaseSettings(List.of(), List.of(), Optional.empty(), Optional.empty());
 
     public DatabaseSettings {
         privileges = List.copyOf(privileges);
@@ -99,7 +99,8 @@ public record DatabaseSettings(
                         .toList())
                 .origin(before.origin
                         .map(first -> origin.map(PitrSource::archives).orElse(true) ? first.archiving() : first)
-                        .map(first -> origin.map(PitrSource::runsWorkers).orElse(false) ? first.withWorkers(true) : first))
+                        .map(first ->
+                                origin.map(PitrSource::runsWorkers).orElse(false) ? first.withWorkers(true) : first))
                 .build();
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import io.matriarch.protocol.backup.PitrSource;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import io.matriarch.protocol.id.NodeAddress;
 import java.util.Collections;
 import java.util.List;

@@ -1,10 +1,9 @@
 package io.matriarch.protocol.spec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessSpec;
 import io.matriarch.protocol.sidecar.PoolerSpec;
-
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,7 +44,8 @@ public record InstanceOverrides(
             .toList();
 
     /** No override. */
-    public static final InstanceOverrides NONE = new InstanceOverrides(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final InstanceOverrides NONE =
+            new InstanceOverrides(Optional.empty(), Optional.empty(), Optional.empty());
 
     public InstanceOverrides {
         parameters = parameters.map(all -> Collections.unmodifiableSortedMap(new TreeMap<>(all)));

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.postgres.AccessRule;
 

@@ -1,11 +1,10 @@
 package io.matriarch.protocol.spec;
 
-import io.matriarch.protocol.postgres.SslMode;
-
 import static io.matriarch.protocol.spec.SettingParsers.between;
 import static io.matriarch.protocol.spec.SettingParsers.flag;
 import static io.matriarch.protocol.spec.SettingParsers.matching;
 
+import io.matriarch.protocol.postgres.SslMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * An inventory key that is stored as text under its own name ({@link ClusterSettings#value}). Its declaration here is all that a new key
@@ -30,8 +28,10 @@ public record NamedSetting<T>(
 
     private static final List<NamedSetting<?>> DECLARED = new ArrayList<>();
 
-    public static final NamedSetting<String> DATA = declarePath("pg_data", "", "Data directory of a new instance; by default `<base>/<instance>/data`.");
-    public static final NamedSetting<String> WAL = declarePath("pg_wal_dir", "", "Directory below which WAL is kept, from the next build, clone or restore on.");
+    public static final NamedSetting<String> DATA =
+            declarePath("pg_data", "", "Data directory of a new instance; by default `<base>/<instance>/data`.");
+    public static final NamedSetting<String> WAL = declarePath(
+            "pg_wal_dir", "", "Directory below which WAL is kept, from the next build, clone or restore on.");
     public static final NamedSetting<String> CLONE_FROM = declare(
             "pg_clone_from",
             "member",
@@ -44,10 +44,22 @@ public record NamedSetting<T>(
             "How long WAL that a rewind has discarded is kept.",
             "a duration such as 30d",
             text -> Units.duration(text).filter(Duration::isPositive));
-    public static final NamedSetting<Boolean> DISK_FULL_READ_ONLY = declareFlag("pg_disk_full_read_only", "", "Whether a primary refuses writes while a disk is almost full; by default it does.");
-    public static final NamedSetting<Boolean> SLOT_SYNC = declareFlag("pg_slot_sync", "true", "Whether standbys keep copies of users' replication slots, and a switchover waits for them.");
-    public static final NamedSetting<Boolean> CONSUMERS_WAIT = declareFlag("pg_consumers_wait", "", "From PostgreSQL 17 on, whether the consumers of logical slots get a change only once the standbys have it; by default they do.");
-    public static final NamedSetting<Boolean> SUBSCRIPTION_SYNC = declareFlag("pg_subscription_sync", "", "In quorum mode, whether subscriptions get `synchronous_commit = on`, so that a failover loses none of their rows; by default they do.");
+    public static final NamedSetting<Boolean> DISK_FULL_READ_ONLY = declareFlag(
+            "pg_disk_full_read_only",
+            "",
+            "Whether a primary refuses writes while a disk is almost full; by default it does.");
+    public static final NamedSetting<Boolean> SLOT_SYNC = declareFlag(
+            "pg_slot_sync",
+            "true",
+            "Whether standbys keep copies of users' replication slots, and a switchover waits for them.");
+    public static final NamedSetting<Boolean> CONSUMERS_WAIT = declareFlag(
+            "pg_consumers_wait",
+            "",
+            "From PostgreSQL 17 on, whether the consumers of logical slots get a change only once the standbys have it; by default they do.");
+    public static final NamedSetting<Boolean> SUBSCRIPTION_SYNC = declareFlag(
+            "pg_subscription_sync",
+            "",
+            "In quorum mode, whether subscriptions get `synchronous_commit = on`, so that a failover loses none of their rows; by default they do.");
     public static final NamedSetting<Duration> FAILOVER_DELAY = declare(
             "pg_failover_delay",
             "0",
@@ -75,10 +87,19 @@ public record NamedSetting<T>(
             "Startup parameters that PgBouncer ignores instead of refusing the login. The default is always among them.",
             "a list of parameter names, such as [ search_path, options ]",
             text -> matching("[\\w., ]{0,1000}").apply(text).map(SettingParsers::words));
-    public static final NamedSetting<Boolean> POOLER_LIMITS_POOLS = declareFlag("pgbouncer_limit_pools", "", "Whether all pools together are kept below `max_connections`; by default they are.");
-    public static final NamedSetting<Boolean> POOLER_QUEUES_SESSIONS = declareFlag("pgbouncer_queue_sessions", "", "Whether session pools have the sizes of transaction pools, and further clients wait for up to 120s; by default they do not.");
+    public static final NamedSetting<Boolean> POOLER_LIMITS_POOLS = declareFlag(
+            "pgbouncer_limit_pools",
+            "",
+            "Whether all pools together are kept below `max_connections`; by default they are.");
+    public static final NamedSetting<Boolean> POOLER_QUEUES_SESSIONS = declareFlag(
+            "pgbouncer_queue_sessions",
+            "",
+            "Whether session pools have the sizes of transaction pools, and further clients wait for up to 120s; by default they do not.");
 
-    public static final NamedSetting<Boolean> SERVICES_FOLLOW_RULES = declareFlag("haproxy_follow_rules", "", "Whether a service without `allow` admits only addresses that the access rules admit for some role; by default it does.");
+    public static final NamedSetting<Boolean> SERVICES_FOLLOW_RULES = declareFlag(
+            "haproxy_follow_rules",
+            "",
+            "Whether a service without `allow` admits only addresses that the access rules admit for some role; by default it does.");
 
     public static final NamedSetting<Duration> REPLICA_MAX_LAG = declare(
             "pg_replica_max_lag",
@@ -95,7 +116,10 @@ public record NamedSetting<T>(
             CrossZoneSync.RULE,
             CrossZoneSync::of);
 
-    public static final NamedSetting<Boolean> SYNC_STRICT = declareFlag("pg_sync_strict", "true", "In quorum mode, whether commits wait while no synchronous standby is left; `false` where quorum mode is the default.");
+    public static final NamedSetting<Boolean> SYNC_STRICT = declareFlag(
+            "pg_sync_strict",
+            "true",
+            "In quorum mode, whether commits wait while no synchronous standby is left; `false` where quorum mode is the default.");
 
     public static final NamedSetting<Integer> SYNC_NODE_COUNT = declare(
             "pg_sync_node_count",
@@ -118,7 +142,11 @@ public record NamedSetting<T>(
             "a host name or an IP address",
             matching("[A-Za-z0-9_.:][A-Za-z0-9_.:-]{0,252}"));
     public static final NamedSetting<Integer> SSH_PORT = declare(
-            "ansible_port", "", "SSH port, if not `matriarch.ssh.port`.", "a port from 1 to 65535", SettingParsers::port);
+            "ansible_port",
+            "",
+            "SSH port, if not `matriarch.ssh.port`.",
+            "a port from 1 to 65535",
+            SettingParsers::port);
     public static final NamedSetting<String> SSH_USER = declare(
             "ansible_user",
             "",
@@ -137,7 +165,10 @@ public record NamedSetting<T>(
     public static final NamedSetting<List<String>> ON_ROLE_CHANGE =
             callback("on_role_change", "the instance has been promoted or demoted");
 
-    public static final NamedSetting<Boolean> ETCD_COMPACTION = declareFlag("pg_etcd_compaction", "true", "Whether the primary's agent may compact etcd's history. Turn it off for a shared etcd that compacts itself.");
+    public static final NamedSetting<Boolean> ETCD_COMPACTION = declareFlag(
+            "pg_etcd_compaction",
+            "true",
+            "Whether the primary's agent may compact etcd's history. Turn it off for a shared etcd that compacts itself.");
     public static final NamedSetting<Long> ETCD_QUOTA = declare(
             "pg_etcd_quota",
             "2GB",
@@ -156,9 +187,13 @@ public record NamedSetting<T>(
             "User for Loki's basic authentication.",
             "a name without spaces or a colon",
             matching("[!-9;-~]{1,150}"));
-    public static final NamedSetting<String> LOKI_PASSWORD_FILE = declarePath("loki_password_file", "", "File on each host with that user's password.");
+    public static final NamedSetting<String> LOKI_PASSWORD_FILE =
+            declarePath("loki_password_file", "", "File on each host with that user's password.");
 
-    public static final NamedSetting<Boolean> TLS = declareFlag("pg_tls", "", "Issued certificates for PostgreSQL and PgBouncer, and verified TLS between members. If not set, a new cluster has it and an existing one stays as it is.");
+    public static final NamedSetting<Boolean> TLS = declareFlag(
+            "pg_tls",
+            "",
+            "Issued certificates for PostgreSQL and PgBouncer, and verified TLS between members. If not set, a new cluster has it and an existing one stays as it is.");
 
     public static final NamedSetting<List<String>> TLS_NAMES = declare(
             "pg_tls_names",
@@ -167,7 +202,8 @@ public record NamedSetting<T>(
             "host names or IP addresses separated by commas, such as db.example.com,10.10.10.5",
             SettingParsers::hosts);
 
-    public static final NamedSetting<Boolean> REST_TLS = declareFlag("patroni_ssl_enabled", "false", "HTTPS on the agent's REST port.");
+    public static final NamedSetting<Boolean> REST_TLS =
+            declareFlag("patroni_ssl_enabled", "false", "HTTPS on the agent's REST port.");
 
     public static final NamedSetting<String> REST_USER = declare(
             "patroni_username",
@@ -176,7 +212,10 @@ public record NamedSetting<T>(
             "a name without spaces, braces or a colon",
             matching("[!-9;-z|~]{1,150}"));
 
-    public static final NamedSetting<Boolean> REST_KEEPS_PASSWORD = declareFlag("patroni_keep_password", "false", "Without `patroni_password`, write requests need the password that the adoption has read from Patroni.");
+    public static final NamedSetting<Boolean> REST_KEEPS_PASSWORD = declareFlag(
+            "patroni_keep_password",
+            "false",
+            "Without `patroni_password`, write requests need the password that the adoption has read from Patroni.");
 
     public static final NamedSetting<Allowlist> REST_ALLOWLIST = declare(
             "patroni_allowlist",
@@ -192,9 +231,13 @@ public record NamedSetting<T>(
             "0.0.0.0",
             matching("0\\.0\\.0\\.0"));
 
-    public static final NamedSetting<String> REST_CERTFILE = declarePath("patroni_certfile", "", "File on the host with your own certificate for HTTPS on the REST port. `patroni_ssl_enabled` takes precedence.");
+    public static final NamedSetting<String> REST_CERTFILE = declarePath(
+            "patroni_certfile",
+            "",
+            "File on the host with your own certificate for HTTPS on the REST port. `patroni_ssl_enabled` takes precedence.");
 
-    public static final NamedSetting<String> REST_KEYFILE = declarePath("patroni_keyfile", "", "File with its private key, if that is not in `patroni_certfile`.");
+    public static final NamedSetting<String> REST_KEYFILE =
+            declarePath("patroni_keyfile", "", "File with its private key, if that is not in `patroni_certfile`.");
 
     public static final NamedSetting<String> MEMBER_NAME = declare(
             "patroni_name",
@@ -203,7 +246,10 @@ public record NamedSetting<T>(
             "a name of letters, digits and . _ -",
             matching("\\w[\\w.-]{0,252}"));
 
-    public static final NamedSetting<Boolean> ETCD_EXTERNAL = declareFlag("pg_etcd_external", "false", "The cluster uses the group `etcd` with credentials of its own, whatever the server is configured with; fixed once it exists.");
+    public static final NamedSetting<Boolean> ETCD_EXTERNAL = declareFlag(
+            "pg_etcd_external",
+            "false",
+            "The cluster uses the group `etcd` with credentials of its own, whatever the server is configured with; fixed once it exists.");
 
     public static final NamedSetting<String> ETCD_USER = declare(
             "pg_etcd_username",
@@ -230,9 +276,15 @@ public record NamedSetting<T>(
                             .apply(text)
                             .map(SettingParsers::words));
 
-    public static final NamedSetting<String> FS_MAIN = declarePath("pg_fs_main", "", "A new cluster keeps its data below `<pg_fs_main>/<cluster>`, unless `pg_data` is set to something other than `/pg/data`.");
+    public static final NamedSetting<String> FS_MAIN = declarePath(
+            "pg_fs_main",
+            "",
+            "A new cluster keeps its data below `<pg_fs_main>/<cluster>`, unless `pg_data` is set to something other than `/pg/data`.");
 
-    public static final NamedSetting<String> FS_BACKUP = declarePath("pg_fs_backup", "", "A new cluster's local repository is `<pg_fs_backup>/<cluster>`, unless it has a `path` other than `/pg/backup`.");
+    public static final NamedSetting<String> FS_BACKUP = declarePath(
+            "pg_fs_backup",
+            "",
+            "A new cluster's local repository is `<pg_fs_backup>/<cluster>`, unless it has a `path` other than `/pg/backup`.");
 
     public static final NamedSetting<String> LC_COLLATE = declare(
             "pg_lc_collate",
@@ -276,15 +328,28 @@ public record NamedSetting<T>(
             "a database name",
             matching("\\P{Cntrl}{1,63}"));
 
-    public static final NamedSetting<Boolean> PROVISION = declareFlag("pg_provision", "true", "`false` leaves `pg_users` and `pg_databases` out of a new cluster and its PgBouncer.");
+    public static final NamedSetting<Boolean> PROVISION = declareFlag(
+            "pg_provision",
+            "true",
+            "`false` leaves `pg_users` and `pg_databases` out of a new cluster and its PgBouncer.");
 
-    public static final NamedSetting<Boolean> ETCD_LOGIN = declareFlag("pg_etcd_login", "false", "The cluster's hosts get an etcd user with permission only for its keys. Run `prepare` before `apply`.");
+    public static final NamedSetting<Boolean> ETCD_LOGIN = declareFlag(
+            "pg_etcd_login",
+            "false",
+            "The cluster's hosts get an etcd user with permission only for its keys. Run `prepare` before `apply`.");
 
-    public static final NamedSetting<String> EXPORTER_PROGRAM = declarePath("pg_exporter_program", "", "Where `pg_exporter` is installed on the host. It then serves the metrics of PostgreSQL and PgBouncer.");
+    public static final NamedSetting<String> EXPORTER_PROGRAM = declarePath(
+            "pg_exporter_program",
+            "",
+            "Where `pg_exporter` is installed on the host. It then serves the metrics of PostgreSQL and PgBouncer.");
 
-    public static final NamedSetting<String> EXPORTER_COLLECTORS = declarePath("pg_exporter_collectors", "/etc/pg_exporter.yml", "File or directory on the host with that program's collectors for PostgreSQL.");
+    public static final NamedSetting<String> EXPORTER_COLLECTORS = declarePath(
+            "pg_exporter_collectors",
+            "/etc/pg_exporter.yml",
+            "File or directory on the host with that program's collectors for PostgreSQL.");
 
-    public static final NamedSetting<String> POOLER_EXPORTER_COLLECTORS = declarePath("pgbouncer_exporter_collectors", "", "Its collectors for PgBouncer; by default `pg_exporter_collectors`.");
+    public static final NamedSetting<String> POOLER_EXPORTER_COLLECTORS = declarePath(
+            "pgbouncer_exporter_collectors", "", "Its collectors for PgBouncer; by default `pg_exporter_collectors`.");
 
     public static final NamedSetting<SslMode> REPLICATION_SSLMODE = declare(
             "pg_replication_sslmode",
@@ -293,7 +358,8 @@ public record NamedSetting<T>(
             "require, verify-ca or verify-full",
             text -> SslMode.of(text).filter(SslMode::isEncrypted));
 
-    public static final NamedSetting<String> REPLICATION_SSLROOTCERT = declarePath("pg_replication_sslrootcert", "", "File on each host with the root certificate that verifies those.");
+    public static final NamedSetting<String> REPLICATION_SSLROOTCERT = declarePath(
+            "pg_replication_sslrootcert", "", "File on each host with the root certificate that verifies those.");
 
     public static final NamedSetting<String> UPSTREAM_SLOT = declare(
             "pg_upstream_slot",
@@ -309,7 +375,10 @@ public record NamedSetting<T>(
             "disable, prefer, require, verify-ca or verify-full",
             SslMode::of);
 
-    public static final NamedSetting<String> UPSTREAM_SSLROOTCERT = declarePath("pg_upstream_sslrootcert", "", "File on each host with the upstream's root certificate; by default the CA of this cluster.");
+    public static final NamedSetting<String> UPSTREAM_SSLROOTCERT = declarePath(
+            "pg_upstream_sslrootcert",
+            "",
+            "File on each host with the upstream's root certificate; by default the CA of this cluster.");
 
     public static final NamedSetting<String> SITE_PEER = declare(
             "pg_site_peer",
@@ -332,7 +401,10 @@ public record NamedSetting<T>(
             "a port from 1 to 65535",
             SettingParsers::port);
 
-    public static final NamedSetting<Boolean> SITE_FORWARD = declareFlag("pg_site_forward", "true", "Whether the standby site of a pair passes clients of its primary service on to the writable site.");
+    public static final NamedSetting<Boolean> SITE_FORWARD = declareFlag(
+            "pg_site_forward",
+            "true",
+            "Whether the standby site of a pair passes clients of its primary service on to the writable site.");
 
     public static final NamedSetting<String> SITE_RECORD = declare(
             "site_record",
@@ -362,7 +434,10 @@ public record NamedSetting<T>(
             "a list such as db1.example.com=10.10.10.11",
             matching(".+"));
 
-    public static final NamedSetting<Boolean> POOLER_FOLLOWS_RULES = declareFlag("pooler_follows_rules", "false", "Whether PgBouncer's access rules are derived from PostgreSQL's. Each apply sets it.");
+    public static final NamedSetting<Boolean> POOLER_FOLLOWS_RULES = declareFlag(
+            "pooler_follows_rules",
+            "false",
+            "Whether PgBouncer's access rules are derived from PostgreSQL's. Each apply sets it.");
 
     public static final NamedSetting<List<String>> KEPT_DEFAULTS = declare(
             "kept_defaults",

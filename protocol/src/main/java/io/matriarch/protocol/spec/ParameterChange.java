@@ -1,7 +1,6 @@
 package io.matriarch.protocol.spec;
 
 import io.matriarch.protocol.postgres.TuningSpec;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -79,7 +78,8 @@ public record ParameterChange(List<String> names) {
         var names = new TreeSet<>(present.keySet());
         names.addAll(next.keySet());
         names.removeIf(name -> Objects.equals(present.get(name), next.get(name)));
-        if (before.sidecars().backups().isPresent() != after.sidecars().backups().isPresent()) {
+        if (before.sidecars().backups().isPresent()
+                != after.sidecars().backups().isPresent()) {
             names.add("archive_mode");
         }
         if (!before.sidecars().listen().equals(after.sidecars().listen())) {

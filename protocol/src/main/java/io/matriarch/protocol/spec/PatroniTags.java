@@ -1,9 +1,8 @@
 package io.matriarch.protocol.spec;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.value.Withers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

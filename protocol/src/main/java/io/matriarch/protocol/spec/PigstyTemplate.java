@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import io.matriarch.protocol.postgres.TuningSpec;
 import java.util.Map;
 import java.util.SortedMap;

@@ -1,8 +1,7 @@
 package io.matriarch.protocol.spec;
 
-import io.matriarch.protocol.sidecar.HostLine;
-
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.sidecar.HostLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.spec;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,8 +1,7 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.catalog.CatalogOrder;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
 import io.matriarch.protocol.event.CatalogEvents.CatalogRepaired;

@@ -1,18 +1,9 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.FailoverBlockedReason;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.LogPosition;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.leadership.Suspicion;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.drain.Termination;
+import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
@@ -20,15 +11,23 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.wal.DiscardableWal;
-import io.matriarch.protocol.drain.Termination;
-import io.matriarch.protocol.etcd.EtcdMove;
-import io.matriarch.protocol.site.SiteSwitch;
-import io.matriarch.protocol.report.ConsumerFinding;
+import io.matriarch.protocol.leadership.FailoverBlockedReason;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.LogPosition;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.leadership.SyncPolicy;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.InstanceTask;
 import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.ConsumerFinding;
+import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
+import io.matriarch.protocol.value.Withers;
+import io.matriarch.protocol.wal.DiscardableWal;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -126,7 +125,38 @@ public record ClusterState(
             StandbySet standbys,
             Optional<Rollout> rollout,
             Optional<UpstreamSpec> upstream) {
-        this(name, lifecycle, settings, instances, epoch, leader, change, suspicion, standstill, paused, system, former, removal, standbys, rollout, upstream, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                name,
+                lifecycle,
+                settings,
+                instances,
+                epoch,
+                leader,
+                change,
+                suspicion,
+                standstill,
+                paused,
+                system,
+                former,
+                removal,
+                standbys,
+                rollout,
+                upstream,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public ClusterState {
@@ -246,7 +276,9 @@ public record ClusterState(
                         .isPresent())
                 .toList();
         var all = StandbySet.of(there);
-        return promotable.isEmpty() || all.acknowledgements() > there.size() - promotable.size() ? all : StandbySet.of(promotable);
+        return promotable.isEmpty() || all.acknowledgements() > there.size() - promotable.size()
+                ? all
+                : StandbySet.of(promotable);
     }
 
     /** The set of exactly these standbys, with the k that the settings ask for. */

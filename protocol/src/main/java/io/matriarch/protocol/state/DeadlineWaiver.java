@@ -1,6 +1,5 @@
 package io.matriarch.protocol.state;
 
-
 import java.util.Optional;
 
 /**

@@ -1,22 +1,21 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.wal.ForcedAdoption;
-import io.matriarch.protocol.wal.FoundHistory;
-import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.wal.DiscardableWal;
+import io.matriarch.protocol.wal.ForcedAdoption;
+import io.matriarch.protocol.wal.FoundHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +27,8 @@ import java.util.Optional;
 record DiscardableWalEvolution(ClusterState before, ClusterEvent event, ClusterState next) {
 
     /** An open range without a timeline in it. By an open range the failover policy knows that a promotion has not succeeded yet. */
-    private static final DiscardableWal.Range AWAITS_PROMOTION = new DiscardableWal.Range(DiscardableWal.OPEN, DiscardableWal.OPEN, Lsn.ZERO);
+    private static final DiscardableWal.Range AWAITS_PROMOTION =
+            new DiscardableWal.Range(DiscardableWal.OPEN, DiscardableWal.OPEN, Lsn.ZERO);
 
     ClusterState evolve() {
         var givenUp = next.system()
@@ -39,9 +39,7 @@ record DiscardableWalEvolution(ClusterState before, ClusterEvent event, ClusterS
                 // A cluster that is removed with its data kept may be adopted again.
                 .or(() -> before.givenUp().filter(_ -> !(event instanceof BootstrapStarted)))
                 .filter(known -> !known.ranges().isEmpty());
-        return givenUp.equals(next.givenUp())
-                ? next
-                : next.withGivenUp(givenUp);
+        return givenUp.equals(next.givenUp()) ? next : next.withGivenUp(givenUp);
     }
 
     private Optional<DiscardableWal> found() {
@@ -98,7 +96,8 @@ record DiscardableWalEvolution(ClusterState before, ClusterEvent event, ClusterS
         if (event instanceof ClusterAdopted adopted) {
             // A member that was left out may have written any timeline number that the upstream uses.
             return own.withTimelines(
-                    ForcedAdoption.mayPrecede(adopted.epoch()) ? AWAITS_PROMOTION.first() : timeline, DiscardableWal.OPEN);
+                    ForcedAdoption.mayPrecede(adopted.epoch()) ? AWAITS_PROMOTION.first() : timeline,
+                    DiscardableWal.OPEN);
         }
         // The numbers that this site has skipped may be those of such a member. The other site takes later ones.
         return own.withTimelines(

@@ -1,37 +1,12 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.FailoverBlockedReason;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.SharedWal;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.leadership.Suspicion;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.member.Membership;
-
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
-import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
 import io.matriarch.protocol.event.CatalogEvents.CatalogRepaired;
-import io.matriarch.protocol.event.JournalEvents.ClockCorrected;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerStopped;
 import io.matriarch.protocol.event.ConsumerEvents.ConsumerUnverified;
-import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.EtcdEvents.EtcdMoveAdvanced;
 import io.matriarch.protocol.event.EtcdEvents.EtcdMoveEnded;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
@@ -39,11 +14,20 @@ import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
+import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
@@ -53,28 +37,24 @@ import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
 import io.matriarch.protocol.event.InstanceEvents.InstanceReloadOrdered;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
+import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
-import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
-import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
-import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
-import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
-import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.JobEvents.PageDamageChanged;
-import io.matriarch.protocol.event.RotationEvents.PasswordRotationAbandoned;
-import io.matriarch.protocol.event.RotationEvents.PasswordRotationCompleted;
-import io.matriarch.protocol.event.RotationEvents.PasswordRotationStarted;
-import io.matriarch.protocol.event.RotationEvents.PasswordsDistributed;
-import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
-import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
-import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
+import io.matriarch.protocol.event.JournalEvents.ClockCorrected;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.JournalEvents.JournalOutdated;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
@@ -82,27 +62,46 @@ import io.matriarch.protocol.event.RolloutEvents.ScheduleCancelled;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleCreated;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleSkipped;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleTriggered;
+import io.matriarch.protocol.event.RotationEvents.PasswordRotationAbandoned;
+import io.matriarch.protocol.event.RotationEvents.PasswordRotationCompleted;
+import io.matriarch.protocol.event.RotationEvents.PasswordRotationStarted;
+import io.matriarch.protocol.event.RotationEvents.PasswordsDistributed;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchEnded;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.event.TaskEvents.SystemRestored;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.event.SwitchoverEvents.TerminationDecided;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.event.TaskEvents.SystemRestored;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.value.RecordedTimes;
+import io.matriarch.protocol.leadership.FailoverBlockedReason;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.SharedWal;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.value.RecordedTimes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -186,8 +185,11 @@ final class Evolution {
                         .build();
             case InstanceLost e -> become(state, e.instance(), Membership.LOST, e.at());
             case LeaderSuspected e ->
-                state.toBuilder().suspect(Suspicion.begun(e.lastWellAt(), e.at())).build();
-            case LeaderRecovered e -> state.toBuilder().endSuspicion().primaryTimeline(e.timeline()).build();
+                state.toBuilder()
+                        .suspect(Suspicion.begun(e.lastWellAt(), e.at()))
+                        .build();
+            case LeaderRecovered e ->
+                state.toBuilder().endSuspicion().primaryTimeline(e.timeline()).build();
             case LeaderRestartOrdered e ->
                 beginTask(
                         state.toBuilder().restartOrdered().build(),
@@ -219,8 +221,7 @@ final class Evolution {
             case FailoverStarted e -> onFailoverStarted(state, e);
             case LeaderPromoted e when isUnfinished(state, e.operation()) -> onPromotedAgain(state, e);
             case LeaderPromoted e ->
-                lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at())
-                        .toBuilder()
+                lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at()).toBuilder()
                         .unfinished(state.change())
                         .build();
             case FailoverCompleted e ->
@@ -234,8 +235,7 @@ final class Evolution {
             case StandbySetChosen e -> state.toBuilder().standbys(e.standbys()).build();
             case SwitchoverStarted e ->
                 begin(
-                        IntegrityEvolution.on(state, e)
-                                .toBuilder()
+                        IntegrityEvolution.on(state, e).toBuilder()
                                 .rollout(rollout -> rollout.withStep(e.from(), e.operation(), e.at()))
                                 .build(),
                         LeadershipChange.Switchover.begun(e.operation(), e.epoch(), e.from(), e.to(), e.at()));
@@ -262,8 +262,11 @@ final class Evolution {
             case ClockCorrected e -> RecordedTimes.shifted(ClusterState.class, state, e.by());
             case TerminationDecided e -> TerminationEvolution.on(state, e);
             case ScheduleTriggered e ->
-                TerminationEvolution.on(state, e).toBuilder().unschedule(e.schedule()).build();
-            case ScheduleCancelled e -> state.toBuilder().unschedule(e.schedule()).build();
+                TerminationEvolution.on(state, e).toBuilder()
+                        .unschedule(e.schedule())
+                        .build();
+            case ScheduleCancelled e ->
+                state.toBuilder().unschedule(e.schedule()).build();
             case ScheduleSkipped e -> state.toBuilder().unschedule(e.schedule()).build();
             case InstanceReloadOrdered e -> state;
             case RolloutCompleted e -> endRollout(state, e.operation());
@@ -280,13 +283,21 @@ final class Evolution {
                         .siteSwitch(Optional.of(e.step()))
                         .epoch(e.step().epoch())
                         .build();
-            case SiteSwitchEnded _ -> state.toBuilder().siteSwitch(Optional.empty()).build();
+            case SiteSwitchEnded _ ->
+                state.toBuilder().siteSwitch(Optional.empty()).build();
             case SiteRoleChanged e -> onSiteRoleChanged(state, e);
             case PromotionStarted e -> onPromotionStarted(state, e);
             case ClusterPaused e ->
-                state.toBuilder().paused(true).handsOff(e.handsOff().orElse(false)).build();
+                state.toBuilder()
+                        .paused(true)
+                        .handsOff(e.handsOff().orElse(false))
+                        .build();
             case ClusterResumed e ->
-                state.toBuilder().paused(false).handsOff(false).clearBlockedReasons().build();
+                state.toBuilder()
+                        .paused(false)
+                        .handsOff(false)
+                        .clearBlockedReasons()
+                        .build();
             case CommandRefused e -> state;
             case AgentDecisionsImported e -> state.withImported(Optional.of(e.through()));
             case HandoverStarted e -> Handover.onStarted(state, e);
@@ -305,8 +316,7 @@ final class Evolution {
 
     /** A name may be registered anew after its cluster was removed: the epoch and the incarnations go on, all else starts afresh. */
     private static ClusterState onRegistered(ClusterState state, ClusterRegistered e) {
-        return ClusterState.unknown(state.name())
-                .toBuilder()
+        return ClusterState.unknown(state.name()).toBuilder()
                 .lifecycle(Lifecycle.MANAGED)
                 .settings(e.settings())
                 .upstream(e.settings().databaseSettings().upstream())
@@ -434,7 +444,10 @@ final class Evolution {
     private static ClusterState onRevocationAbandoned(ClusterState state, RevocationAbandoned e) {
         return state.change()
                 .filter(isOperation(e.operation()))
-                .map(change -> state.toBuilder().endChange().allowRetry(change.subject()).build())
+                .map(change -> state.toBuilder()
+                        .endChange()
+                        .allowRetry(change.subject())
+                        .build())
                 .orElse(state);
     }
 
@@ -543,7 +556,9 @@ final class Evolution {
     }
 
     private static ClusterState become(ClusterState state, InstanceId id, Membership membership, Instant at) {
-        return state.toBuilder().with(id, instance -> instance.become(membership, at)).build();
+        return state.toBuilder()
+                .with(id, instance -> instance.become(membership, at))
+                .build();
     }
 
     private static ClusterState onTaskStarted(ClusterState state, InstanceTaskStarted e) {
@@ -559,7 +574,9 @@ final class Evolution {
     }
 
     private static ClusterState withFailure(ClusterState state, OperationId operation, String reason) {
-        return state.toBuilder().rollout(rollout -> rollout.withFailedStep(operation, reason)).build();
+        return state.toBuilder()
+                .rollout(rollout -> rollout.withFailedStep(operation, reason))
+                .build();
     }
 
     private static ClusterState withRotation(ClusterState state, UnaryOperator<PasswordRotation> step) {

@@ -1,10 +1,9 @@
 package io.matriarch.protocol.state;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.matriarch.protocol.handover.HandoverKind;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
+import io.matriarch.protocol.handover.HandoverKind;
 import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;

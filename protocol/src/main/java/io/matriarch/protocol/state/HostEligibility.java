@@ -3,10 +3,9 @@ package io.matriarch.protocol.state;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.host.MemberStatus;
 import io.matriarch.protocol.host.Software;
-
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import java.util.List;
@@ -56,7 +55,8 @@ public record HostEligibility(ClusterState state, InstanceState member) {
     }
 
     private boolean sortsDifferently() {
-        return member.host().isPresent() && !software().sortOrderDifferences(ofLeader()).isEmpty();
+        return member.host().isPresent()
+                && !software().sortOrderDifferences(ofLeader()).isEmpty();
     }
 
     /** Why it is promoted only where no other can be. */

@@ -1,11 +1,10 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.LeadershipChange;
-
-import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
-import io.matriarch.protocol.event.JobEvents.BranchOpened;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
+import io.matriarch.protocol.event.JobEvents.ArchiveGapFound;
+import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.event.JobEvents.PageDamageChanged;
@@ -14,9 +13,9 @@ import io.matriarch.protocol.event.TaskEvents.SystemRestored;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.job.IntegrityState;
-import io.matriarch.protocol.upgrade.LegacyEventTexts;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.upgrade.LegacyEventTexts;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,9 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.value.OnClockCorrection;
 import io.matriarch.protocol.wal.FoundHistory;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.state;
 
-
 /** Whether Matriarch manages a cluster. */
 public enum Lifecycle {
     /** It was never declared. */

@@ -1,28 +1,24 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-
-import java.util.function.UnaryOperator;
-import java.util.Set;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
-import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** The part of {@link Evolution} that concerns a major upgrade. */
 final class MajorUpgradeEvolution {
@@ -33,20 +29,20 @@ final class MajorUpgradeEvolution {
         var orders = new TreeMap<InstanceId, UpgradeStep>();
         state.instances().keySet().forEach(id -> orders.put(id, UpgradeStep.CHECK));
         return state.withMajorUpgrade(state.system()
-                        .map(system -> new MajorUpgrade(
-                                e.operation(),
-                                e.operation(),
-                                e.plan(),
-                                UpgradePhase.CHECKING,
-                                e.at(),
-                                system,
-                                e.plan().primary(),
-                                new TreeSet<>(),
-                                orders,
-                                new TreeMap<>(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty())));
+                .map(system -> new MajorUpgrade(
+                        e.operation(),
+                        e.operation(),
+                        e.plan(),
+                        UpgradePhase.CHECKING,
+                        e.at(),
+                        system,
+                        e.plan().primary(),
+                        new TreeSet<>(),
+                        orders,
+                        new TreeMap<>(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty())));
     }
 
     static ClusterState onStepEnded(ClusterState state, MajorUpgradeStepEnded e) {
@@ -70,7 +66,9 @@ final class MajorUpgradeEvolution {
         if (state.majorUpgrade().isEmpty()) {
             return state;
         }
-        var next = change(state, upgrade -> advanced(upgrade, state, e)).toBuilder().epoch(e.epoch()).build();
+        var next = change(state, upgrade -> advanced(upgrade, state, e)).toBuilder()
+                .epoch(e.epoch())
+                .build();
         return e.primary()
                 .filter(primary -> next.instance(primary.instance()).isPresent())
                 .map(primary -> lead(next, primary, e))
@@ -127,7 +125,11 @@ final class MajorUpgradeEvolution {
             return change(next, upgrade -> {
                 var held = new TreeSet<>(upgrade.held());
                 held.removeAll(gone);
-                return upgrade.with().held(held).orders(without(upgrade.orders(), gone)).results(without(upgrade.results(), gone)).build();
+                return upgrade.with()
+                        .held(held)
+                        .orders(without(upgrade.orders(), gone))
+                        .results(without(upgrade.results(), gone))
+                        .build();
             });
         }
         if (event instanceof InstanceTaskFailed failed
@@ -135,17 +137,20 @@ final class MajorUpgradeEvolution {
                 && next.isLedBy(failed.instance())) {
             return change(
                     next,
-                    upgrade -> upgrade.withFailure(upgrade.failure().or(() -> Optional.of("the backup failed: " + failed.reason()))));
+                    upgrade -> upgrade.withFailure(
+                            upgrade.failure().or(() -> Optional.of("the backup failed: " + failed.reason()))));
         }
         return next;
     }
 
     /** An upgrade that has nothing left to do leaves the state. */
     private static ClusterState change(ClusterState state, UnaryOperator<MajorUpgrade> change) {
-        return state.withMajorUpgrade(state.majorUpgrade().map(change).filter(upgrade -> upgrade.phase() != UpgradePhase.CLOSING
-                                || !upgrade.held().isEmpty()
-                                || !upgrade.orders().isEmpty()
-                                || upgrade.awaitsFirstClone()));
+        return state.withMajorUpgrade(state.majorUpgrade()
+                .map(change)
+                .filter(upgrade -> upgrade.phase() != UpgradePhase.CLOSING
+                        || !upgrade.held().isEmpty()
+                        || !upgrade.orders().isEmpty()
+                        || upgrade.awaitsFirstClone()));
     }
 
     private static <T> SortedMap<InstanceId, T> without(SortedMap<InstanceId, T> all, Set<InstanceId> instances) {

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.state;
 
-
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.state;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;

@@ -1,15 +1,14 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.site.SiteRecord;
-import io.matriarch.protocol.site.SiteRole;
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.site.SiteRecord;
+import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,31 +1,29 @@
 package io.matriarch.protocol.state;
 
+import io.matriarch.protocol.etcd.EtcdMove;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.leadership.FailoverBlockedReason;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.member.InstanceState;
-
-import java.util.function.Consumer;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.etcd.EtcdMove;
-import io.matriarch.protocol.site.SiteSwitch;
-import io.matriarch.protocol.report.ConsumerFinding;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.rollout.Schedule;
 import io.matriarch.protocol.postgres.UpstreamSpec;
-import java.util.ArrayList;
+import io.matriarch.protocol.report.ConsumerFinding;
+import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -144,17 +142,21 @@ final class StateBuilder {
     /** The finding replaces those of the same slot or of another timeline. */
     StateBuilder consumer(ConsumerFinding finding) {
         var others = state.consumers().orElse(List.of()).stream()
-                .filter(old -> old.timeline().equals(finding.timeline()) && !old.slot().equals(finding.slot()));
-        return set(state.withConsumers(Optional.of(Stream.concat(others, Stream.of(finding)).toList())));
+                .filter(old ->
+                        old.timeline().equals(finding.timeline()) && !old.slot().equals(finding.slot()));
+        return set(state.withConsumers(
+                Optional.of(Stream.concat(others, Stream.of(finding)).toList())));
     }
 
     StateBuilder schedule(Schedule next) {
-        var others = state.scheduled().stream().filter(schedule -> !schedule.id().equals(next.id()));
+        var others =
+                state.scheduled().stream().filter(schedule -> !schedule.id().equals(next.id()));
         return schedules(Stream.concat(others, Stream.of(next)).sorted(Comparator.comparing(Schedule::due)));
     }
 
     StateBuilder unschedule(OperationId id) {
-        return schedules(state.scheduled().stream().filter(schedule -> !schedule.id().equals(id)));
+        return schedules(
+                state.scheduled().stream().filter(schedule -> !schedule.id().equals(id)));
     }
 
     StateBuilder unscheduleAll() {
@@ -174,7 +176,8 @@ final class StateBuilder {
     }
 
     StateBuilder primaryTimeline(Optional<Timeline> timeline) {
-        return set(state.withLeader(state.leader().map(leader -> leader.withTimeline(timeline.orElse(leader.timeline())))));
+        return set(state.withLeader(
+                state.leader().map(leader -> leader.withTimeline(timeline.orElse(leader.timeline())))));
     }
 
     StateBuilder unfinished(Optional<LeadershipChange> failover) {
@@ -186,7 +189,10 @@ final class StateBuilder {
     }
 
     StateBuilder endSuspicion() {
-        return set(state.with().suspicion(Optional.empty()).standstill(Optional.empty()).build());
+        return set(state.with()
+                .suspicion(Optional.empty())
+                .standstill(Optional.empty())
+                .build());
     }
 
     StateBuilder restartOrdered() {
@@ -227,6 +233,7 @@ final class StateBuilder {
     }
 
     StateBuilder catalog(UnaryOperator<CatalogState> step) {
-        return set(state.withCatalog(Optional.of(step.apply(CatalogState.of(state))).filter(next -> !next.equals(CatalogState.NONE))));
+        return set(state.withCatalog(
+                Optional.of(step.apply(CatalogState.of(state))).filter(next -> !next.equals(CatalogState.NONE))));
     }
 }

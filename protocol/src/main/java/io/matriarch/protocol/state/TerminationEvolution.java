@@ -1,18 +1,17 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
-
-import java.util.Optional;
+import io.matriarch.protocol.drain.Termination;
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleTriggered;
 import io.matriarch.protocol.event.SwitchoverEvents.TerminationDecided;
-import io.matriarch.protocol.drain.Termination;
-import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceTask;
 import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.site.SiteSwitch;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Keeps the decisions about ending transactions. Each new one drops those of operations that are over. */
@@ -54,6 +53,7 @@ final class TerminationEvolution {
                 .flatMap(operations -> operations)
                 .toList();
         var kept = state.terminations().orElse(List.of()).stream().filter(entry -> current.contains(entry.operation()));
-        return state.withTerminations(Optional.of(Stream.concat(kept, Stream.of(added)).toList()));
+        return state.withTerminations(
+                Optional.of(Stream.concat(kept, Stream.of(added)).toList()));
     }
 }

@@ -1,12 +1,11 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.LeadershipChange;
-
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import java.util.Optional;
 
 /**

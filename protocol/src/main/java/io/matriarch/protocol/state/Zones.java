@@ -1,9 +1,8 @@
 package io.matriarch.protocol.state;
 
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.member.InstanceState;
-
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.ZonePolicy;
 import java.util.Collection;

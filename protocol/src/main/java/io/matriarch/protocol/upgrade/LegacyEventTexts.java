@@ -1,6 +1,5 @@
 package io.matriarch.protocol.upgrade;
 
-
 import java.util.Optional;
 
 /**

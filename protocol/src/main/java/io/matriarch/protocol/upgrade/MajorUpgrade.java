@@ -1,12 +1,11 @@
 package io.matriarch.protocol.upgrade;
 
-
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Optional;

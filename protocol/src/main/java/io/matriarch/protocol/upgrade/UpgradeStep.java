@@ -1,6 +1,5 @@
 package io.matriarch.protocol.upgrade;
 
-
 /** What one agent does for a major upgrade. Each may be ordered again after a crash. The names are stored in the journal. */
 public enum UpgradeStep {
     /** Checks that the new version is installed with all extensions, and accepts the configuration. */

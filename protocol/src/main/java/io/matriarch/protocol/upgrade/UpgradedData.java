@@ -1,6 +1,5 @@
 package io.matriarch.protocol.upgrade;
 
-
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;
 

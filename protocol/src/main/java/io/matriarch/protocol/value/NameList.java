@@ -1,6 +1,5 @@
 package io.matriarch.protocol.value;
 
-
 import java.util.List;
 import java.util.stream.Stream;
 

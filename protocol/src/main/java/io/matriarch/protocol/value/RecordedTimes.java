@@ -1,6 +1,5 @@
 package io.matriarch.protocol.value;
 
-
 import io.matriarch.protocol.value.OnClockCorrection.Rule;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.RecordComponent;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.value;
 
-
 /** Checks of invariants in compact constructors. */
 public final class Require {
 

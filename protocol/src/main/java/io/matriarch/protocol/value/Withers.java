@@ -1,6 +1,5 @@
 package io.matriarch.protocol.value;
 
-
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.wal;
 
-
 /**
  * One thing that a command would delete or overwrite. Plans and dry runs list these.
  *

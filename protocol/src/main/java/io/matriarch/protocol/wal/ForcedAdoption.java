@@ -1,6 +1,5 @@
 package io.matriarch.protocol.wal;
 
-
 import io.matriarch.protocol.id.Epoch;
 
 /** An adoption with {@code failover --force} leaves out members that may have led in epochs, and on timelines, of which no reachable one knows. */

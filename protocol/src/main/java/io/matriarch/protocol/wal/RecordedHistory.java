@@ -1,6 +1,5 @@
 package io.matriarch.protocol.wal;
 
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.SystemIdentifier;

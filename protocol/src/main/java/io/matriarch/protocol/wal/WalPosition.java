@@ -1,6 +1,5 @@
 package io.matriarch.protocol.wal;
 
-
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 

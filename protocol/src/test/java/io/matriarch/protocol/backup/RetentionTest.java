@@ -1,6 +1,5 @@
 package io.matriarch.protocol.backup;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.wal.Destruction;

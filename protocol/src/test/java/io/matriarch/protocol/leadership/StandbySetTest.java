@@ -1,6 +1,5 @@
 package io.matriarch.protocol.leadership;
 
-
 import static io.matriarch.protocol.upgrade.RandomEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,16 +1,5 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.agent.RestReply;
-import io.matriarch.protocol.agent.RestRequest;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -18,8 +7,19 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.RestReply;
+import io.matriarch.protocol.agent.RestRequest;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.drain.DrainOrder;
+import io.matriarch.protocol.drain.Reconnection;
+import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -29,18 +29,17 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.backup.BackupCatalog;
-import io.matriarch.protocol.spec.CatalogObject;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.drain.DrainOrder;
-import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.spec.ClusterSettings;
-import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.RoleSpec;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.spec.CatalogObject;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import io.matriarch.protocol.upgrade.UpgradeStep;
@@ -70,8 +69,8 @@ class AgentMessagesTest {
     private static final OperationId OPERATION = new OperationId("op-1");
     private static final Optional<SystemIdentifier> SYSTEM = Optional.of(new SystemIdentifier("7268616322854375442"));
 
-    private static final FailsafeRequest APPEAL =
-            new FailsafeRequest(FIRST, new Epoch(3), Long.MIN_VALUE, -17, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
+    private static final FailsafeRequest APPEAL = new FailsafeRequest(
+            FIRST, new Epoch(3), Long.MIN_VALUE, -17, Duration.ofSeconds(8), Duration.ofSeconds(12), false);
 
     static Stream<ToAgent> requests() {
         return Stream.concat(
@@ -204,7 +203,20 @@ class AgentMessagesTest {
     }
 
     private static AgentConfig config() {
-        var settings = ClusterSettings.defaults().withRoles(List.of(new RoleSpec(new RoleName("app"), 1, true, false, false, false, true, false, false, -1, List.of(), Optional.empty())));
+        var settings = ClusterSettings.defaults()
+                .withRoles(List.of(new RoleSpec(
+                        new RoleName("app"),
+                        1,
+                        true,
+                        false,
+                        false,
+                        false,
+                        true,
+                        false,
+                        false,
+                        -1,
+                        List.of(),
+                        Optional.empty())));
         return new AgentConfig(
                 FIRST,
                 ADDRESS,

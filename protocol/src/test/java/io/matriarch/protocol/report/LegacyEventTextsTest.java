@@ -1,11 +1,10 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.upgrade.DataMismatch;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.backup.BackupCatalog;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.upgrade.DataMismatch;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.util.List;
@@ -36,8 +35,10 @@ class LegacyEventTextsTest {
     void aLaterTablespaceObstructsEveryHost() {
         var sentence = "a tablespace was created after backup 20260101-000000F began";
 
-        assertThat(BackupCatalog.obstructed("reworded", true).obstructsEveryHost()).isTrue();
-        assertThat(BackupCatalog.obstructed(sentence, false).obstructsEveryHost()).isFalse();
+        assertThat(BackupCatalog.obstructed("reworded", true).obstructsEveryHost())
+                .isTrue();
+        assertThat(BackupCatalog.obstructed(sentence, false).obstructsEveryHost())
+                .isFalse();
     }
 
     @Test

@@ -1,42 +1,32 @@
 package io.matriarch.protocol.state;
 
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.member.InstanceTask;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.upgrade.RandomEvents;
-
 import static io.matriarch.protocol.upgrade.RandomEvents.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
+import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
+import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
+import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
-import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
-import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
-import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
-import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
-import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
@@ -44,9 +34,18 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.InstanceTask;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.upgrade.RandomEvents;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -396,7 +395,14 @@ class ClusterStateTest {
                 new ClusterRegistered(CLUSTER, ClusterSettings.defaults(), T),
                 new InstanceAdded(new InstanceSpec(FIRST, new NodeAddress("10.0.0.1"), DeclaredRole.PRIMARY), T),
                 new InstanceAdded(new InstanceSpec(SECOND, new NodeAddress("10.0.0.2"), DeclaredRole.REPLICA), T),
-                new BootstrapCompleted(new OperationId("op-1"), new Epoch(1), FIRST, new SystemIdentifier("7"), new Timeline(1), T, Optional.empty()),
+                new BootstrapCompleted(
+                        new OperationId("op-1"),
+                        new Epoch(1),
+                        FIRST,
+                        new SystemIdentifier("7"),
+                        new Timeline(1),
+                        T,
+                        Optional.empty()),
                 new InstanceJoined(SECOND, new Timeline(1), "streamed", Optional.empty(), Optional.empty(), T)));
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.calibration;
 
-
 import io.matriarch.protocol.value.Withers;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.calibration;
 
-
 import io.matriarch.protocol.value.Require;
 import java.time.Duration;
 import java.util.Objects;

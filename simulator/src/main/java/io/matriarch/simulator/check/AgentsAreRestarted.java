@@ -1,7 +1,5 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
@@ -10,9 +8,10 @@ import io.matriarch.simulator.history.TraceEvent.AgentStarted;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.OrchestratorEnded;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
 import io.matriarch.simulator.invariant.HostReachability;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,27 +1,24 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.FinalState;
-import io.matriarch.simulator.invariant.Invariant;
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
 import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
@@ -29,8 +26,10 @@ import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
 import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DecisionTiming;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -163,7 +162,9 @@ final class CommandsAreCarriedOut implements Checker {
     }
 
     private boolean hasWaited(String orchestrator, InstanceId instance, long atNanos) {
-        return observed.receivedReports().lastReport(orchestrator, instance, atNanos).isPresent()
+        return observed.receivedReports()
+                        .lastReport(orchestrator, instance, atNanos)
+                        .isPresent()
                 && !observed.receivedReports()
                         .hasReported(orchestrator, instance, report -> !waits(report), atNanos - HEARD_NANOS, atNanos);
     }
@@ -198,7 +199,10 @@ final class CommandsAreCarriedOut implements Checker {
     }
 
     private static boolean waits(AgentReport report) {
-        return report.postgres().parameters().filter(ParameterReport::awaitsRestart).isPresent();
+        return report.postgres()
+                .parameters()
+                .filter(ParameterReport::awaitsRestart)
+                .isPresent();
     }
 
     /** Only a rollout's restart has a recorded reason. */
@@ -227,8 +231,9 @@ final class CommandsAreCarriedOut implements Checker {
                         "%s of %s is recorded as completed, but its agent reported a failure: %s"
                                 .formatted(done.operation(), done.instance(), why)));
         var faultLog = observed.faults().all();
-        var leads =
-                observed.journal().filter(state -> state.isLedBy(done.instance())).isPresent();
+        var leads = observed.journal()
+                .filter(state -> state.isLedBy(done.instance()))
+                .isPresent();
         if (faultLog.size() == 1
                 && faultLog.getFirst().fault() instanceof Fault.Restart
                 && leads

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.FinalState;
-import io.matriarch.simulator.invariant.Invariant;
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +56,8 @@ final class ConvergesAfterHealing implements Checker {
                 || atNanos - observed.healedNanos() < TIMEOUT.toNanos()) {
             return;
         }
-        var writable = finalState.instances().stream().filter(finalState::isWritable).toList();
+        var writable =
+                finalState.instances().stream().filter(finalState::isWritable).toList();
         if (observed.externalUpstream().isPresent()) {
             complaintsOfAStandby(writable, finalState).forEach(what -> violated(atNanos, what));
         } else if (writable.size() != 1) {
@@ -133,7 +133,8 @@ final class ConvergesAfterHealing implements Checker {
 
     /** The instance's declared {@code replicatefrom}. */
     private static Optional<InstanceId> relay(InstanceId instance, FinalState finalState) {
-        return finalState.view()
+        return finalState
+                .view()
                 .flatMap(view -> view.state().instance(instance))
                 .flatMap(declared -> declared.spec().patroni().replicatefrom());
     }

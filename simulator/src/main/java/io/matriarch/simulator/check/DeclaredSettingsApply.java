@@ -1,7 +1,5 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
@@ -17,9 +15,10 @@ import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
 import io.matriarch.simulator.history.TraceEvent.Told;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -94,7 +93,8 @@ final class DeclaredSettingsApply implements Checker {
         if (assignment.epoch().isBefore(observed.promotedIn())) {
             return;
         }
-        var waits = declared.iterator().next().isQuorum() && observed.externalUpstream().isEmpty();
+        var waits = declared.iterator().next().isQuorum()
+                && observed.externalUpstream().isEmpty();
         var isSo = switch (assignment) {
             case Assignment.Lead lead -> lead.quorum().isPresent() == waits;
             case Assignment.Follow follow -> follow.quorum() == waits;

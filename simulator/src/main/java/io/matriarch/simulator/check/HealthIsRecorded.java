@@ -1,18 +1,17 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.FaultEnded;
-import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -84,7 +83,9 @@ final class HealthIsRecorded implements Checker {
         }
         if (fault instanceof Fault.CutFromEtcd && lastedNanos > missedNanos) {
             return Optional.of(
-                    leads && observed.externalUpstream().isEmpty() ? HealthCondition.WITHOUT_ETCD : HealthCondition.OUT_OF_REACH_OF_ETCD);
+                    leads && observed.externalUpstream().isEmpty()
+                            ? HealthCondition.WITHOUT_ETCD
+                            : HealthCondition.OUT_OF_REACH_OF_ETCD);
         }
         return Optional.empty();
     }

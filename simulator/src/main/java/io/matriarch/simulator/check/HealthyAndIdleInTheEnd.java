@@ -1,18 +1,15 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.FinalState;
-import io.matriarch.simulator.invariant.Invariant;
-
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.fault.OperatorCommand;
@@ -21,9 +18,11 @@ import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
 import io.matriarch.simulator.invariant.DeclaredZones;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -230,7 +229,8 @@ final class HealthyAndIdleInTheEnd implements Checker {
 
     /** Standbys are compared with the primary's recorded timeline. A standby cluster has its upstream's. */
     private void checkTimeline(Leadership leader, FinalState finalState, List<String> complaints) {
-        finalState.timeline(leader.instance())
+        finalState
+                .timeline(leader.instance())
                 .filter(own -> observed.externalUpstream().isEmpty() && !own.equals(leader.timeline()))
                 .ifPresent(own -> complaints.add("%s is on timeline %s, but the journal records timeline %s"
                         .formatted(leader.instance(), own, leader.timeline())));

@@ -1,24 +1,23 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.JournalRead;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 
 /** If a primary is suspected for long without a failover, the journal records the reason. */

@@ -1,12 +1,11 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

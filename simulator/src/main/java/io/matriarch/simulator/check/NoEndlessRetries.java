@@ -1,18 +1,15 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
-import io.matriarch.simulator.invariant.JournalForks;
+import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
@@ -21,6 +18,8 @@ import io.matriarch.simulator.history.TraceEvent.LinkSought;
 import io.matriarch.simulator.history.TraceEvent.WorkEnded;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.JournalForks;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -120,7 +119,8 @@ final class NoEndlessRetries implements Checker {
 
     private int recentRoleChanges(long atNanos, long windowNanos) {
         forget(atNanos, roleChanges, LONG_NANOS);
-        return (int) roleChanges.stream().filter(way -> atNanos - way <= windowNanos).count();
+        return (int)
+                roleChanges.stream().filter(way -> atNanos - way <= windowNanos).count();
     }
 
     private static boolean isRoleChange(ClusterEvent event) {

@@ -1,21 +1,18 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.FinalState;
-import io.matriarch.simulator.invariant.Invariant;
-
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.CommandAnswered;
 import io.matriarch.simulator.history.TraceEvent.CommandGiven;
@@ -23,8 +20,10 @@ import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.OrchestratorEnded;
 import io.matriarch.simulator.history.TraceEvent.PersistFailed;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
 import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.OrchestratorEnded;
 import io.matriarch.simulator.history.TraceEvent.OrchestratorStarted;
 import io.matriarch.simulator.history.TraceEvent.Told;
-import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

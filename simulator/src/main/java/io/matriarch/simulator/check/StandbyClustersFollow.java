@@ -1,14 +1,13 @@
 package io.matriarch.simulator.check;
 
-import io.matriarch.simulator.invariant.Invariant;
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.simulator.failover.EligibleStandbyIsPromoted;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
@@ -16,11 +15,11 @@ import io.matriarch.simulator.history.TraceEvent.CommandGiven;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
 import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
-import io.matriarch.simulator.failover.EligibleStandbyIsPromoted;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -106,8 +105,8 @@ final class StandbyClustersFollow implements Checker {
 
     private void judge(long atNanos) {
         if (observed.faults().active(atNanos, rtoNanos).stream()
-                .anyMatch(injected ->
-                        injected.fault() instanceof Fault.OnUpstream || EligibleStandbyIsPromoted.blocksFailover(observed, injected))) {
+                .anyMatch(injected -> injected.fault() instanceof Fault.OnUpstream
+                        || EligibleStandbyIsPromoted.blocksFailover(observed, injected))) {
             return;
         }
         successor(atNanos, observed.journal().orElseThrow())
@@ -115,7 +114,10 @@ final class StandbyClustersFollow implements Checker {
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
                         "no standby leader has streamed from the upstream for %d s and no new fault has occurred for %d s, although %s is eligible"
-                                .formatted((atNanos - followedNanos) / 1_000_000_000, rtoNanos / 1_000_000_000, successor)));
+                                .formatted(
+                                        (atNanos - followedNanos) / 1_000_000_000,
+                                        rtoNanos / 1_000_000_000,
+                                        successor)));
     }
 
     private Optional<InstanceId> successor(long atNanos, ClusterState state) {

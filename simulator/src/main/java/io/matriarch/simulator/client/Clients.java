@@ -1,13 +1,12 @@
 package io.matriarch.simulator.client;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Workload;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
-import io.matriarch.simulator.network.Network;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

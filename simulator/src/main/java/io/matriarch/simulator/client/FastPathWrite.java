@@ -1,11 +1,10 @@
 package io.matriarch.simulator.client;
 
-
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.time.ScheduledEvent;
-import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.client.Writer.Inbox;
+import io.matriarch.simulator.network.Network;
+import io.matriarch.simulator.time.ScheduledEvent;
 import org.jspecify.annotations.Nullable;
 
 /** A write to a healthy server. It needs only one scheduled event, the arrival of the answer. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.client;
 
-
 import java.util.random.RandomGenerator;
 
 /** How often a client writes, and how much WAL each write generates. */

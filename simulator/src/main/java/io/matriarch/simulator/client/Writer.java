@@ -1,12 +1,11 @@
 package io.matriarch.simulator.client;
 
-
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.VirtualTime;
 import java.util.random.RandomGenerator;
 
 /**
@@ -163,7 +162,8 @@ final class Writer {
         if (!local) {
             clients.reached(instance);
         }
-        clients.note(new TraceEvent.WriteAcknowledged(inbox.write(), instance, timeline, end, inbox.sentNanos(), local));
+        clients.note(
+                new TraceEvent.WriteAcknowledged(inbox.write(), instance, timeline, end, inbox.sentNanos(), local));
         if (stickiness == Stickiness.RECONNECTING && ++writesSinceReconnect == RECONNECT_AFTER_WRITES) {
             writesSinceReconnect = 0;
             connected = false;

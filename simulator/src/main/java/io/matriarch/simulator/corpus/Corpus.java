@@ -1,6 +1,5 @@
 package io.matriarch.simulator.corpus;
 
-
 import io.matriarch.simulator.fault.PlanError;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;

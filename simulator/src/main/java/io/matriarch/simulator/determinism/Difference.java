@@ -1,6 +1,5 @@
 package io.matriarch.simulator.determinism;
 
-
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.determinism;
 
-
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.HexFormat;
 import java.util.Optional;

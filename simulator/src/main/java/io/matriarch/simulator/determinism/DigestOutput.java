@@ -1,6 +1,5 @@
 package io.matriarch.simulator.determinism;
 
-
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.trial.Seeds;

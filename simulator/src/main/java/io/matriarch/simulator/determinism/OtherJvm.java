@@ -1,6 +1,5 @@
 package io.matriarch.simulator.determinism;
 
-
 import java.io.IOException;
 import java.util.List;
 

@@ -1,27 +1,27 @@
 package io.matriarch.simulator.durability;
 
-
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
-import io.matriarch.protocol.handover.HandoverStep;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.site.SiteRole;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.simulator.failover.MostAdvancedDetachedIsPromoted;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
@@ -31,14 +31,13 @@ import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
 import io.matriarch.simulator.history.TraceEvent.WorkEnded;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
-import io.matriarch.simulator.invariant.Disks;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.failover.MostAdvancedDetachedIsPromoted;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.Rpo;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Rpo;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -234,7 +233,10 @@ public final class AcknowledgedWritesAreReplicated implements Checker {
     }
 
     private void judge(long atNanos, String what) {
-        if (record == null || last == null || record.epoch().isBefore(observed.keyEpoch()) || isHeldBy(record.current())) {
+        if (record == null
+                || last == null
+                || record.epoch().isBefore(observed.keyEpoch())
+                || isHeldBy(record.current())) {
             return;
         }
         var sets = record.inForce();

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.durability;
 
-
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.AgentEnded;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
@@ -20,10 +19,10 @@ import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
 import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
 import io.matriarch.simulator.history.TraceEvent.WorkEnded;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

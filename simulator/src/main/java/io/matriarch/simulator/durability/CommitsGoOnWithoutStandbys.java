@@ -1,17 +1,16 @@
 package io.matriarch.simulator.durability;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.simulator.failover.EligibleStandbyIsPromoted;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Exemption;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.failover.EligibleStandbyIsPromoted;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 
 /**
@@ -46,9 +45,12 @@ public final class CommitsGoOnWithoutStandbys implements Checker {
         if (traceEvent instanceof TraceEvent.WriteAcknowledged
                 || traceEvent instanceof TraceEvent.BecameWritable
                 || !observed.isBuilt()
-                || observed.journal().filter(CommitsGoOnWithoutStandbys::applies).isEmpty()) {
+                || observed.journal()
+                        .filter(CommitsGoOnWithoutStandbys::applies)
+                        .isEmpty()) {
             sinceNanos = atNanos;
-        } else if (atNanos - sinceNanos > rtoNanos && atNanos - observed.faults().lastDisturbanceNanos() > rtoNanos) {
+        } else if (atNanos - sinceNanos > rtoNanos
+                && atNanos - observed.faults().lastDisturbanceNanos() > rtoNanos) {
             sinceNanos = atNanos;
             if (observed.isOffline()
                     && observed.faults().active(atNanos, 0).stream()
@@ -60,8 +62,9 @@ public final class CommitsGoOnWithoutStandbys implements Checker {
                 return;
             }
             observed.holder()
-                    .filter(primary ->
-                            observed.externalUpstream().isEmpty() && observed.isWritable(primary) && isUndisturbed(atNanos, primary))
+                    .filter(primary -> observed.externalUpstream().isEmpty()
+                            && observed.isWritable(primary)
+                            && isUndisturbed(atNanos, primary))
                     .ifPresent(primary -> findings.violated(
                             Invariant.OUTAGE_WITHIN_RTO,
                             atNanos,
@@ -81,6 +84,7 @@ public final class CommitsGoOnWithoutStandbys implements Checker {
     private boolean isUndisturbed(long atNanos, InstanceId primary) {
         return observed.faults().active(atNanos, rtoNanos).stream()
                 .filter(injected -> !(injected.fault() instanceof Fault.Unattended))
-                .noneMatch(injected -> injected.hits(primary) || EligibleStandbyIsPromoted.blocksFailover(observed, injected));
+                .noneMatch(injected ->
+                        injected.hits(primary) || EligibleStandbyIsPromoted.blocksFailover(observed, injected));
     }
 }

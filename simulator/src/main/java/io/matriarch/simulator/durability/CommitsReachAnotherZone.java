@@ -1,16 +1,15 @@
 package io.matriarch.simulator.durability;
 
-
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Disks;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DeclaredZones;
-import io.matriarch.simulator.invariant.Rpo;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Rpo;
 
 /**
  * With {@code pg_cross_zone_sync: require}, every acknowledged write is on a disk outside the zone of its primary, once that primary has

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.durability;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.TaskKind;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
@@ -17,10 +16,10 @@ import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
 import io.matriarch.simulator.history.TraceEvent.WalDiscarded;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
 import io.matriarch.simulator.history.TraceEvent.WorkEnded;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.util.Set;
 import java.util.TreeSet;
 

@@ -1,24 +1,23 @@
 package io.matriarch.simulator.durability;
 
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.ServerEnded;
 import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
 import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
-import io.matriarch.simulator.invariant.Disks;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.Rpo;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Rpo;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,15 +1,14 @@
 package io.matriarch.simulator.durability;
 
-
 import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.WorkEnded;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,24 +1,23 @@
 package io.matriarch.simulator.durability;
 
-
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.simulator.failover.StuckFailoversAbort;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
 import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
 import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Exemption;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.failover.StuckFailoversAbort;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,8 +1,6 @@
 package io.matriarch.simulator.durability;
 
-
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
@@ -10,6 +8,7 @@ import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
@@ -17,15 +16,15 @@ import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.history.TraceEvent.Told;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
-import io.matriarch.simulator.invariant.Exemption;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.StandbyDetachments;
-import io.matriarch.simulator.invariant.Rpo;
-import io.matriarch.simulator.invariant.ObservedState;
-import io.matriarch.simulator.invariant.Findings;
 import io.matriarch.simulator.invariant.DeadlineExemptions;
+import io.matriarch.simulator.invariant.Exemption;
+import io.matriarch.simulator.invariant.FinalState;
+import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Rpo;
+import io.matriarch.simulator.invariant.StandbyDetachments;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Losses;
 import io.matriarch.simulator.time.VirtualTime;
@@ -85,7 +84,12 @@ public final class LossWithinRpo implements Checker {
      */
     private record Decided(long atNanos, long mayLoseBytes, boolean forced, Optional<InstanceId> fenced, Lsn known) {}
 
-    public LossWithinRpo(ObservedState observed, DeadlineExemptions exemptions, StandbyDetachments revocations, Findings findings, Rpo rpo) {
+    public LossWithinRpo(
+            ObservedState observed,
+            DeadlineExemptions exemptions,
+            StandbyDetachments revocations,
+            Findings findings,
+            Rpo rpo) {
         this.observed = observed;
         this.exemptions = exemptions;
         this.revocations = revocations;

@@ -1,29 +1,28 @@
 package io.matriarch.simulator.durability;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Exemption;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.Rpo;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Rpo;
 import io.matriarch.simulator.sla.Loss;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,25 +1,24 @@
 package io.matriarch.simulator.durability;
 
-
 import io.matriarch.agent.state.ServerWork;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Disks;
 import io.matriarch.simulator.invariant.Exemption;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.Rpo;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Rpo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

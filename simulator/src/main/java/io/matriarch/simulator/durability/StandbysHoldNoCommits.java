@@ -1,19 +1,18 @@
 package io.matriarch.simulator.durability;
 
-
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.OperatorCommand;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,7 +175,8 @@ public final class StandbysHoldNoCommits implements Checker {
                     && isWell(atNanos, standby, nanos)
                     && observed.journal()
                             .flatMap(state -> state.instance(standby))
-                            .filter(member -> Declared.mayBePromoted(member.spec()) && Declared.mayBeSynchronous(member.spec()))
+                            .filter(member ->
+                                    Declared.mayBePromoted(member.spec()) && Declared.mayBeSynchronous(member.spec()))
                             .filter(member ->
                                     member.spec().patroni().replicatefrom().isEmpty())
                             .isPresent()
@@ -199,7 +199,9 @@ public final class StandbysHoldNoCommits implements Checker {
 
     /** The primary, if only standbys have failed for that long. */
     private Optional<InstanceId> primary(long atNanos, long forNanos) {
-        return observed.holder().filter(observed::isWritable).filter(primary -> onlyStandbysFail(atNanos, forNanos, primary));
+        return observed.holder()
+                .filter(observed::isWritable)
+                .filter(primary -> onlyStandbysFail(atNanos, forNanos, primary));
     }
 
     private boolean onlyStandbysFail(long atNanos, long forNanos, InstanceId primary) {

@@ -1,19 +1,18 @@
 package io.matriarch.simulator.durability;
 
-
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EpochRecorded;
 import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
 import io.matriarch.simulator.history.TraceEvent.Told;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.etcd;
 
-
 import io.matriarch.etcd.decider.DeciderKeys;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import java.util.Optional;
 
 /** Notes in the history what is committed to the decider key, the stored state and the decision log. */

@@ -1,12 +1,11 @@
 package io.matriarch.simulator.etcd;
 
-
 import io.matriarch.etcd.client.EtcdReply;
-import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.client.EtcdStep;
-import io.matriarch.simulator.time.ScheduledEvent;
+import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.ScheduledEvent;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

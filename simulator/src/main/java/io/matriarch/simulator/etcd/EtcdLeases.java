@@ -1,6 +1,5 @@
 package io.matriarch.simulator.etcd;
 
-
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -110,7 +109,9 @@ final class EtcdLeases {
 
     private void scheduleExpiryCheck(long id, Lease lease) {
         lease.checkScheduled = true;
-        time.at(Math.max(time.nowNanos(), lease.endsNanos) + random.nextLong(EXPIRY_CHECK_NANOS), () -> checkExpiry(id, lease));
+        time.at(
+                Math.max(time.nowNanos(), lease.endsNanos) + random.nextLong(EXPIRY_CHECK_NANOS),
+                () -> checkExpiry(id, lease));
     }
 
     // Checks again if a keepalive has moved the expiry, so keepalives need no event of their own.

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.etcd;
 
-
-import io.matriarch.etcd.decider.DeciderKeys;
-import io.matriarch.etcd.lease.EpochRecord;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.client.EtcdTransaction.Condition;
 import io.matriarch.etcd.client.EtcdTransaction.Operation;
-import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.etcd.client.EtcdTransaction.Stored;
+import io.matriarch.etcd.decider.DeciderKeys;
+import io.matriarch.etcd.lease.EpochRecord;
+import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.etcd.lease.StandbyKey;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.etcd;
 
-
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdStep;
 import io.matriarch.simulator.network.NetworkHost;

@@ -1,20 +1,19 @@
 package io.matriarch.simulator.etcd;
 
-
-import io.matriarch.etcd.lease.EpochRecord;
-import io.matriarch.etcd.client.EtcdReply;
-import io.matriarch.etcd.client.EtcdTransaction;
-import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.etcd.client.EtcdTransaction;
+import io.matriarch.etcd.lease.EpochRecord;
+import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -60,7 +59,8 @@ public final class VirtualEtcd {
     private boolean electionDue;
     private double ambiguity;
 
-    public VirtualEtcd(VirtualTime time, RandomSource randomSource, Calibration calibration, Network network, History history) {
+    public VirtualEtcd(
+            VirtualTime time, RandomSource randomSource, Calibration calibration, Network network, History history) {
         this.time = time;
         this.random = randomSource.of("etcd");
         this.calibration = calibration;
@@ -115,7 +115,8 @@ public final class VirtualEtcd {
     /** Whether a call from there would be answered now. */
     public boolean answers(NetworkHost from) {
         return works()
-                && IntStream.rangeClosed(1, MEMBERS).anyMatch(member -> network.connects(from, NetworkHost.ofEtcd(member)));
+                && IntStream.rangeClosed(1, MEMBERS)
+                        .anyMatch(member -> network.connects(from, NetworkHost.ofEtcd(member)));
     }
 
     /** A transaction that takes no time, for a caller that blocks. */

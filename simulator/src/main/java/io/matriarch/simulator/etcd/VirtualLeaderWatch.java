@@ -1,16 +1,15 @@
 package io.matriarch.simulator.etcd;
 
-
+import io.matriarch.core.observation.LeaderWatch;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdReply;
 import io.matriarch.etcd.client.EtcdTransaction;
 import io.matriarch.etcd.lease.LeaderKeys;
 import io.matriarch.etcd.lease.LeaderTransactions;
-import io.matriarch.core.observation.LeaderWatch;
 import io.matriarch.etcd.watch.WatchRule;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.simulator.time.ScheduledEvent;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.ScheduledEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

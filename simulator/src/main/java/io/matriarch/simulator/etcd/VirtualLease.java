@@ -1,9 +1,8 @@
 package io.matriarch.simulator.etcd;
 
-
+import io.matriarch.agent.process.LeaseCaller;
 import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.state.LeaseCall;
-import io.matriarch.agent.process.LeaseCaller;
 import io.matriarch.etcd.lease.LeaderLease.Publication;
 import io.matriarch.etcd.lease.LeaseProtocol;
 import io.matriarch.protocol.etcd.LeaseTimings;

@@ -1,28 +1,27 @@
 package io.matriarch.simulator.failover;
 
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DecisionTiming;
 import io.matriarch.simulator.invariant.Declared;
 import io.matriarch.simulator.invariant.DeclaredZones;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -75,7 +74,8 @@ public final class BriefDisconnectsAreTolerated implements Checker {
         } else if (event instanceof InstanceJoined joined) {
             state.get().leader().ifPresent(leader -> judge(atNanos, writer, state.get(), leader, joined.instance()));
         } else if (event instanceof StandbySetChosen chosen && !observed.isOffline()) {
-            if (chosen.standbys().isEmpty() && !Declared.mayCommitAlone(state.get().settings())) {
+            if (chosen.standbys().isEmpty()
+                    && !Declared.mayCommitAlone(state.get().settings())) {
                 findings.violated(
                         Invariant.LOSS_WITHIN_RPO,
                         atNanos,

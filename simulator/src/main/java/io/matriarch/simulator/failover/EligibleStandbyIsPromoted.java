@@ -1,30 +1,29 @@
 package io.matriarch.simulator.failover;
 
-
+import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.Bounds;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.CommandGiven;
 import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +96,8 @@ public final class EligibleStandbyIsPromoted implements Checker {
         }
         if (leader.isEmpty()
                 || (state.isQuorum() && mayHaveCommittedAlone(leader.get()))
-                || observed.faults().active(atNanos, rtoNanos).stream().anyMatch(injected -> blocksFailover(observed, injected))) {
+                || observed.faults().active(atNanos, rtoNanos).stream()
+                        .anyMatch(injected -> blocksFailover(observed, injected))) {
             return;
         }
         var others = state.instances().values().stream()
@@ -108,7 +108,9 @@ public final class EligibleStandbyIsPromoted implements Checker {
                 .map(InstanceState::id)
                 .toList();
         var successor = state.isQuorum()
-                ? successors.stream().filter(_ -> successors.size() == others.size()).findFirst()
+                ? successors.stream()
+                        .filter(_ -> successors.size() == others.size())
+                        .findFirst()
                 : successors.stream()
                         .findFirst()
                         .or(() -> again(atNanos, leader.get().instance()));

@@ -1,13 +1,5 @@
 package io.matriarch.simulator.failover;
 
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
@@ -18,15 +10,22 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DecisionTiming;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -99,7 +98,8 @@ public final class MostAdvancedDetachedIsPromoted implements Checker {
         var pledged = new TreeMap<InstanceId, Position>();
         for (var evidence : started.evidence()) {
             if (evidence instanceof Evidence.Pledged(var instance, var epoch, var received, var _)) {
-                if (epoch.isBefore(started.epoch()) || observed.persistedEpoch(instance).isBefore(started.epoch())) {
+                if (epoch.isBefore(started.epoch())
+                        || observed.persistedEpoch(instance).isBefore(started.epoch())) {
                     violated(atNanos, "%s has not detached for epoch %s".formatted(instance, started.epoch()));
                 } else if (!hasSaid(atNanos, writer, started, instance, received)) {
                     violated(

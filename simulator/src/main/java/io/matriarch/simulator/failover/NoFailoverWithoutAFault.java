@@ -1,27 +1,26 @@
 package io.matriarch.simulator.failover;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -132,7 +131,8 @@ public final class NoFailoverWithoutAFault implements Checker {
             case ClusterCommand.Failover _, ClusterCommand.Switchover _, ClusterCommand.Restore _ -> true;
             // The primary may be in the middle of a restart that no longer counts as one.
             case ClusterCommand.Abort _ ->
-                observed.faults().commands().stream().anyMatch(order -> order.command() instanceof ClusterCommand.Restart);
+                observed.faults().commands().stream()
+                        .anyMatch(order -> order.command() instanceof ClusterCommand.Restart);
             case ClusterCommand.Restart _ -> agoNanos >= restartNanos;
             case ClusterCommand.Apply _,
                     ClusterCommand.AddInstance _,
@@ -175,7 +175,8 @@ public final class NoFailoverWithoutAFault implements Checker {
         return mayPass
                 && Math.min(atNanos, injected.endedNanos()) - injected.beganNanos() < timeoutNanos
                 && observed.journal().filter(ClusterState::isQuorum).isEmpty()
-                && observed.faults().all().stream().noneMatch(other -> other.fault() instanceof Fault.DurabilityChanged);
+                && observed.faults().all().stream()
+                        .noneMatch(other -> other.fault() instanceof Fault.DurabilityChanged);
     }
 
     /**
@@ -187,7 +188,8 @@ public final class NoFailoverWithoutAFault implements Checker {
                         .flatMap(state -> state.instances().keySet().stream())
                         .filter(other -> !leader.equals(Optional.of(other)))
                         .filter(other -> observed.faults().all().stream()
-                                .anyMatch(injected -> mayKeepFromStreaming(injected, other) && isRelevant(injected, atNanos)))
+                                .anyMatch(injected ->
+                                        mayKeepFromStreaming(injected, other) && isRelevant(injected, atNanos)))
                         .count()
                 > 1;
     }

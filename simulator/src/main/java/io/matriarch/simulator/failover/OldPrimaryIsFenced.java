@@ -1,6 +1,5 @@
 package io.matriarch.simulator.failover;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
@@ -16,14 +15,14 @@ import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.FenceBegun;
 import io.matriarch.simulator.history.TraceEvent.FenceEnded;
 import io.matriarch.simulator.history.TraceEvent.OrchestratorStarted;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DecisionTiming;
-import io.matriarch.simulator.invariant.ReceivedReports;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
 import io.matriarch.simulator.invariant.HostReachability;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.ReceivedReports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +133,10 @@ public final class OldPrimaryIsFenced implements Checker {
     private void judge(long atNanos, String writer, RevocationStarted started) {
         var grounds = Grounds.of(started.evidence());
         judgePause(atNanos, started.from(), grounds);
-        if (grounds.unreachable() && !grounds.ordered() && !decisions.isClockUnreliable(atNanos) && !isAgentLongAbsent()) {
+        if (grounds.unreachable()
+                && !grounds.ordered()
+                && !decisions.isClockUnreliable(atNanos)
+                && !isAgentLongAbsent()) {
             findWitness(writer, started.from(), this::receivesWal)
                     .ifPresent(standby -> violated(
                             atNanos,
@@ -216,7 +218,8 @@ public final class OldPrimaryIsFenced implements Checker {
     private Optional<InstanceId> findWitness(String writer, InstanceId leader, ReportTest testimony) {
         var witness = Optional.<InstanceId>empty();
         for (var orchestrator : observed.receivedReports().orchestratorsOf(writer)) {
-            for (var until : observed.receivedReports().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
+            for (var until :
+                    observed.receivedReports().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
                 witness = observed.receivedReports().known(orchestrator, until).entrySet().stream()
                         .filter(entry -> !entry.getKey().equals(leader))
                         .filter(entry -> testimony.speaksFor(leader, entry.getKey(), entry.getValue()))

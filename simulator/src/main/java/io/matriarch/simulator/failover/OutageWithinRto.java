@@ -1,19 +1,18 @@
 package io.matriarch.simulator.failover;
 
-
-import io.matriarch.simulator.sla.RtoExclusion;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.FaultLog;
-import io.matriarch.simulator.invariant.Exemption;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.FinalState;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Checker;
+import io.matriarch.simulator.invariant.Exemption;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.sla.Outages;
+import io.matriarch.simulator.sla.RtoExclusion;
 import io.matriarch.simulator.sla.UsualOutage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +59,9 @@ public final class OutageWithinRto implements Checker {
                 findings.exempted(Invariant.OUTAGE_WITHIN_RTO, Exemption.ORCHESTRATOR_RETURNED.reason());
             } else if (exceedsRto(outage)) {
                 violated(outage, "pg_rto is " + bounds.rto().toMillis());
-            } else if (outage.excluded().filter(RtoExclusion.NO_SYNCHRONOUS_STANDBY.reason()::equals).isEmpty()
+            } else if (outage.excluded()
+                            .filter(RtoExclusion.NO_SYNCHRONOUS_STANDBY.reason()::equals)
+                            .isEmpty()
                     && most.filter(usually -> outage.total().compareTo(usually) > 0)
                             .isPresent()) {
                 violated(

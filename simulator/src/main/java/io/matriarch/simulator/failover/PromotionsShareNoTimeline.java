@@ -1,6 +1,5 @@
 package io.matriarch.simulator.failover;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
@@ -8,9 +7,9 @@ import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
 import io.matriarch.simulator.history.TraceEvent.ServerEnded;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

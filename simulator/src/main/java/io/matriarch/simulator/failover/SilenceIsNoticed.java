@@ -1,23 +1,22 @@
 package io.matriarch.simulator.failover;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.OrchestratorStarted;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 
 /**
@@ -67,7 +66,8 @@ public final class SilenceIsNoticed implements Checker {
 
     private void judgeHaste(long atNanos, LeaderSuspected suspected) {
         var settings = observed.journal().orElseThrow().settings();
-        var timeout = ExpectedTimings.of(new Bounds(settings.rto(), settings.rpoBytes())).silence();
+        var timeout = ExpectedTimings.of(new Bounds(settings.rto(), settings.rpoBytes()))
+                .silence();
         for (var fact : suspected.evidence()) {
             if (fact instanceof Evidence.AgentUnreachable(var leader, var silence, var _)
                     && silence.compareTo(timeout) < 0) {

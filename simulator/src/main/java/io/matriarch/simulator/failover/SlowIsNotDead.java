@@ -1,12 +1,11 @@
 package io.matriarch.simulator.failover;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.sla.Disruptions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

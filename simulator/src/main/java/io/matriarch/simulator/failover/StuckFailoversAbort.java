@@ -1,26 +1,25 @@
 package io.matriarch.simulator.failover;
 
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.KeyGone;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +96,8 @@ public final class StuckFailoversAbort implements Checker {
         backSinceNanos = isBack ? Math.min(backSinceNanos, atNanos) : ObservedState.NEVER;
         if (isBack
                 && atNanos - backSinceNanos > TAKEN_IN_NANOS
-                && observed.faults().active(atNanos, TAKEN_IN_NANOS).stream().noneMatch(StuckFailoversAbort::disturbs)) {
+                && observed.faults().active(atNanos, TAKEN_IN_NANOS).stream()
+                        .noneMatch(StuckFailoversAbort::disturbs)) {
             findings.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,

@@ -1,24 +1,23 @@
 package io.matriarch.simulator.failover;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.LeadershipChange.Switchover;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.LeadershipChange.Switchover;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.JournalRead;
 import io.matriarch.simulator.history.TraceEvent.StreamingBegan;
 import io.matriarch.simulator.history.TraceEvent.StreamingEnded;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -131,7 +130,8 @@ public final class StuckSwitchoversAbort implements Checker {
         }
         if (saidNanos != ObservedState.NEVER && atNanos - saidNanos > TAKEN_IN_NANOS) {
             saidNanos = ObservedState.NEVER;
-            if (observed.faults().active(atNanos, TAKEN_IN_NANOS).stream().noneMatch(StuckSwitchoversAbort::keepsSilent)) {
+            if (observed.faults().active(atNanos, TAKEN_IN_NANOS).stream()
+                    .noneMatch(StuckSwitchoversAbort::keepsSilent)) {
                 violated(
                         atNanos,
                         "%s has reported that it stopped for %s, but the switchover still waits for it"
@@ -170,7 +170,8 @@ public final class StuckSwitchoversAbort implements Checker {
     }
 
     private boolean isKeyLost(long atNanos) {
-        return observed.holder().isEmpty() && atNanos - Math.max(stepNanos, observed.keyChangedNanos()) > withoutKeyNanos;
+        return observed.holder().isEmpty()
+                && atNanos - Math.max(stepNanos, observed.keyChangedNanos()) > withoutKeyNanos;
     }
 
     private void violated(long atNanos, String what) {

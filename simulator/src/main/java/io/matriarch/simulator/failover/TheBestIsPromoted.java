@@ -1,13 +1,6 @@
 package io.matriarch.simulator.failover;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.Leadership;
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
@@ -17,9 +10,9 @@ import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -27,20 +20,26 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.leadership.Suspicion;
+import io.matriarch.protocol.member.Membership;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.StorageReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.wal.WalDamage;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.FenceEnded;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DecisionTiming;
 import io.matriarch.simulator.invariant.Declared;
-import io.matriarch.simulator.invariant.ReceivedReports;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.ReceivedReports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -165,7 +164,8 @@ public final class TheBestIsPromoted implements Checker {
         }
         var end = endOfWal(restart.evidence());
         for (var orchestrator : observed.receivedReports().orchestratorsOf(writer)) {
-            for (var moment : observed.receivedReports().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
+            for (var moment :
+                    observed.receivedReports().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
                 var words = observed.receivedReports().known(orchestrator, moment);
                 var election = election(
                         orchestrator,
@@ -213,15 +213,16 @@ public final class TheBestIsPromoted implements Checker {
                                 ? serverOf(word.report())
                                 : word.report().postgres()));
         // A primary with damaged WAL cannot be restarted instead, so only pg_rpo bounds what its successor lacks.
-        var isDamaged =
-                Optional.ofNullable(observed.receivedReports().known(orchestrator, moment).get(leader.instance()))
-                                .flatMap(word -> word.report().storage())
-                                .flatMap(StorageReport::damage)
-                                .isPresent()
-                        || observed.faults().all().stream()
-                                .anyMatch(injected -> injected.fault() instanceof Fault.OlderCopy
-                                        && injected.hits(leader.instance())
-                                        && injected.beganNanos() >= leadingSinceNanos);
+        var isDamaged = Optional.ofNullable(observed.receivedReports()
+                                .known(orchestrator, moment)
+                                .get(leader.instance()))
+                        .flatMap(word -> word.report().storage())
+                        .flatMap(StorageReport::damage)
+                        .isPresent()
+                || observed.faults().all().stream()
+                        .anyMatch(injected -> injected.fault() instanceof Fault.OlderCopy
+                                && injected.hits(leader.instance())
+                                && injected.beganNanos() >= leadingSinceNanos);
         return new Election(
                 observed.journal().orElseThrow(),
                 leader,
@@ -350,7 +351,8 @@ public final class TheBestIsPromoted implements Checker {
                 complaint.orElseThrow() + ", according to the reports that " + writer + " had received");
     }
 
-    private Optional<String> complaint(String orchestrator, ReceivedReports.Moment moment, Leadership leader, Choice choice) {
+    private Optional<String> complaint(
+            String orchestrator, ReceivedReports.Moment moment, Leadership leader, Choice choice) {
         var wanted = choice.ordered() ? wanted() : Optional.<InstanceId>empty();
         if (wanted.isPresent() && !wanted.get().equals(choice.chosen())) {
             return Optional.of("%s was chosen, but the operator requested %s".formatted(choice.chosen(), wanted.get()));

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import static io.matriarch.simulator.fault.OperatorCommand.APPLY;
 import static io.matriarch.simulator.fault.OperatorCommand.APPLY_AGAIN;
 import static io.matriarch.simulator.fault.OperatorCommand.APPLY_EARLIER;

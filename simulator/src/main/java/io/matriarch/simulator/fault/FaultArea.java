@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 /** The component that a fault affects. */
 public enum FaultArea {
     POSTGRES("PostgreSQL: crashes, hangs, disk and replication faults"),

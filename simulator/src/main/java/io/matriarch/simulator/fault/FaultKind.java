@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

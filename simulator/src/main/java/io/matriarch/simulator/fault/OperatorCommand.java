@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import java.util.Locale;
 
 /** What a plan can have the simulated operator ask for. The instance or schedule is chosen when the command is given. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 /**
  * One reason why a plan is invalid.
  *

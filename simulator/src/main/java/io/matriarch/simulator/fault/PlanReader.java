@@ -1,10 +1,9 @@
 package io.matriarch.simulator.fault;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
+import io.matriarch.core.text.SpellingSuggestion;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.CrossZoneSync;
-import io.matriarch.core.text.SpellingSuggestion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import java.util.List;
 
 /** The result of reading a plan. */

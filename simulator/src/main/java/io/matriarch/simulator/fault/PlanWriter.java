@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
 

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.fault;
 
-
+import io.matriarch.core.text.SpellingSuggestion;
 import io.matriarch.protocol.value.Require;
 import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.core.text.SpellingSuggestion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,9 +189,11 @@ public record Profile(
                 ? leastNodes
                 : style == Style.STANDBYS
                         ? FaultPlan.LEAST_NODES + randomSource.of("plan nodes").nextInt(2)
-                        : randomSource.of("plan nodes")
+                        : randomSource
+                                .of("plan nodes")
                                 .nextInt(drawsSync ? FaultPlan.LEAST_NODES : leastNodes, mostNodes + 1);
-        var offline = nodes >= LEAST_WITH_OFFLINE && randomSource.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
+        var offline =
+                nodes >= LEAST_WITH_OFFLINE && randomSource.of("plan offline").nextInt(ONE_OFFLINE_IN) == 0 ? 1 : 0;
         return new FaultPlan(
                 nodes,
                 style.hasZones() || style == Style.OPERATIONS || style == Style.SITES || style == Style.OPERATOR
@@ -214,16 +215,22 @@ public record Profile(
                     case OPERATOR -> CarelessOperatorPlans.draw(randomSource);
                     case HARM ->
                         ControlPlanePlans.draw(
-                                randomSource, window, durability == Durability.QUORUM || durability == Durability.DEFAULT);
+                                randomSource,
+                                window,
+                                durability == Durability.QUORUM || durability == Durability.DEFAULT);
                     case STANDBYS -> StandbyPlans.draw(kinds, randomSource, window);
                     case STALLS -> StallPlans.draw(kinds, randomSource, window);
-                    case UNATTENDED_SINGLE -> UnattendedPlans.throughout(List.of(single(randomSource, window)), randomSource, window);
-                    case UNATTENDED_CASCADE -> UnattendedPlans.throughout(cascade(randomSource, window), randomSource, window);
+                    case UNATTENDED_SINGLE ->
+                        UnattendedPlans.throughout(List.of(single(randomSource, window)), randomSource, window);
+                    case UNATTENDED_CASCADE ->
+                        UnattendedPlans.throughout(cascade(randomSource, window), randomSource, window);
                     case HAND_OVER ->
-                        UnattendedPlans.interrupted(moments(randomSource, window).getFirst(), randomSource, window);
+                        UnattendedPlans.interrupted(
+                                moments(randomSource, window).getFirst(), randomSource, window);
                     case ZONE_LOSS -> ZonePlans.loss(single(randomSource, window), randomSource);
                     case UNATTENDED_ZONE_LOSS ->
-                        UnattendedPlans.throughout(ZonePlans.loss(single(randomSource, window), randomSource), randomSource, window);
+                        UnattendedPlans.throughout(
+                                ZonePlans.loss(single(randomSource, window), randomSource), randomSource, window);
                 },
                 style.hasZones() ? ZonePlans.LAYOUT : ZoneLayout.NONE,
                 drawsSync ? SyncLayout.draw(randomSource.of("plan sync"), nodes) : SyncLayout.DEFAULT);

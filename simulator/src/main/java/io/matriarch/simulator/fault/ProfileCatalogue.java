@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import io.matriarch.simulator.fault.Profile.Durability;
 import io.matriarch.simulator.fault.Profile.Style;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;

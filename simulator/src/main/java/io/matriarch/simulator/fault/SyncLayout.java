@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceSpec;

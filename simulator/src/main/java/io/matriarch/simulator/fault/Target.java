@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 /**
  * The nodes that a fault hits. They are chosen when it begins, so a plan does not depend on which instance is primary.
  */

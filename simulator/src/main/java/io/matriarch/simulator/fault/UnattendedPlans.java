@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +77,7 @@ final class UnattendedPlans {
     }
 
     private static FaultTrigger step(FaultRandom draw) {
-        return new FaultTrigger(STEPS.get(draw.index(STEPS.size())), draw.trigger().after());
+        return new FaultTrigger(
+                STEPS.get(draw.index(STEPS.size())), draw.trigger().after());
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import io.matriarch.protocol.value.Require;
 
 /**

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.fault;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.ZonePolicy;
+import io.matriarch.protocol.value.Require;
 import java.util.Optional;
 
 /**

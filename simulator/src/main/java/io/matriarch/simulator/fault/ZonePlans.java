@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fault;
 
-
 import io.matriarch.protocol.spec.CrossZoneSync;
 import io.matriarch.simulator.time.RandomSource;
 import java.util.List;

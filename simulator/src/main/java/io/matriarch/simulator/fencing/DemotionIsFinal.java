@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fencing;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.InstanceId;
@@ -10,10 +9,10 @@ import io.matriarch.simulator.history.TraceEvent.BecameWritable;
 import io.matriarch.simulator.history.TraceEvent.KillOrdered;
 import io.matriarch.simulator.history.TraceEvent.PledgeSaved;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

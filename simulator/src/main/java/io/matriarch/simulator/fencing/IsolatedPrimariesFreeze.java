@@ -1,19 +1,18 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.NamedSetting;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
-import io.matriarch.simulator.invariant.Findings;
 import io.matriarch.simulator.invariant.DeadlineWaivers;
+import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -129,7 +128,8 @@ public final class IsolatedPrimariesFreeze implements Checker {
                                 || injected.fault() instanceof Fault.CutFromEtcd)
                 && observed.journal().stream()
                         .flatMap(state -> state.instances().keySet().stream())
-                        .anyMatch(member -> observed.persistedEpoch(instance).isBefore(observed.persistedEpoch(member)));
+                        .anyMatch(
+                                member -> observed.persistedEpoch(instance).isBefore(observed.persistedEpoch(member)));
     }
 
     private void froze(long atNanos, InstanceId instance) {
@@ -173,8 +173,8 @@ public final class IsolatedPrimariesFreeze implements Checker {
     private boolean hasMemberInItsEpoch(InstanceId primary) {
         return observed.journal().stream()
                 .flatMap(state -> state.instances().keySet().stream())
-                .anyMatch(member ->
-                        !member.equals(primary) && !observed.persistedEpoch(primary).isBefore(observed.persistedEpoch(member)));
+                .anyMatch(member -> !member.equals(primary)
+                        && !observed.persistedEpoch(primary).isBefore(observed.persistedEpoch(member)));
     }
 
     /** An isolated primary does not hear that quorum mode has ended. */

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.fencing;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
-import io.matriarch.simulator.invariant.Findings;
-import io.matriarch.simulator.invariant.DeadlineExtensions;
 import io.matriarch.simulator.invariant.DeadlineExemptions;
+import io.matriarch.simulator.invariant.DeadlineExtensions;
+import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 
 /**
  * A3: an agent starts or promotes a primary only while it holds the leader key for its persisted epoch. No timeline
@@ -25,7 +24,8 @@ public final class KeyBeforePromotion implements Checker {
     private final DeadlineExtensions extensions;
     private final Findings findings;
 
-    public KeyBeforePromotion(ObservedState observed, DeadlineExemptions exemptions, DeadlineExtensions extensions, Findings findings) {
+    public KeyBeforePromotion(
+            ObservedState observed, DeadlineExemptions exemptions, DeadlineExtensions extensions, Findings findings) {
         this.observed = observed;
         this.exemptions = exemptions;
         this.extensions = extensions;

@@ -1,13 +1,12 @@
 package io.matriarch.simulator.fencing;
 
-
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.KillOrdered;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 
 /**
  * Unless a fault has hit more than the orchestrators, no writable server is killed. Commands shut it down cleanly, so

@@ -1,21 +1,20 @@
 package io.matriarch.simulator.fencing;
 
-
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.AgentStarted;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.history.TraceEvent.PledgeSaved;
 import io.matriarch.simulator.history.TraceEvent.ServerEnded;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,26 +1,25 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.ChangeOverlooked;
 import io.matriarch.simulator.history.TraceEvent.EpochRecorded;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.KeyGone;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.StandbyDetachments;
-import io.matriarch.simulator.invariant.ObservedState;
-import io.matriarch.simulator.invariant.Findings;
 import io.matriarch.simulator.invariant.DeadlineExtensions;
+import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.StandbyDetachments;
 import java.util.Optional;
 
 /**
@@ -39,7 +38,8 @@ public final class LeaseAndEpochMoveForward implements Checker {
     private Epoch lastEpoch = Epoch.NONE;
     private long lastRevision;
 
-    public LeaseAndEpochMoveForward(ObservedState observed, DeadlineExtensions extensions, StandbyDetachments revocations, Findings findings) {
+    public LeaseAndEpochMoveForward(
+            ObservedState observed, DeadlineExtensions extensions, StandbyDetachments revocations, Findings findings) {
         this.observed = observed;
         this.extensions = extensions;
         this.revocations = revocations;
@@ -102,7 +102,8 @@ public final class LeaseAndEpochMoveForward implements Checker {
     }
 
     private void onTaken(long atNanos, KeyTaken taken) {
-        extensions.leader(atNanos)
+        extensions
+                .leader(atNanos)
                 .filter(holder -> !holder.value().equals(taken.holder()))
                 // An instance that has held the key since before the cluster's promotion is a standby leader, and needs
                 // no fencing.

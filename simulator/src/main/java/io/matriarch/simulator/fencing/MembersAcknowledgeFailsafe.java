@@ -1,21 +1,20 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.AppealTold;
 import io.matriarch.simulator.history.TraceEvent.KeyGone;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.history.TraceEvent.Told;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.ExpectedTimings;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -98,8 +97,8 @@ public final class MembersAcknowledgeFailsafe implements Checker {
                         .filter(since -> atNanos - since > TIMEOUT_NANOS)
                         .isPresent()
                 && observed.faults().all().stream()
-                        .noneMatch(injected ->
-                                preventsAcknowledgement(injected, instance) && injected.wasActive(atNanos, TIMEOUT_NANOS));
+                        .noneMatch(injected -> preventsAcknowledgement(injected, instance)
+                                && injected.wasActive(atNanos, TIMEOUT_NANOS));
     }
 
     /** By its own clock, which may have stood still. */

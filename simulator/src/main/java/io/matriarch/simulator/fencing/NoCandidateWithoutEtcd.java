@@ -1,18 +1,17 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.AppealTold;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Optional;
 

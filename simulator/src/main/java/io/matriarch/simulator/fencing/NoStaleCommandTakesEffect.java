@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fencing;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
@@ -10,11 +9,11 @@ import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.PledgeSaved;
 import io.matriarch.simulator.history.TraceEvent.Told;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
-import io.matriarch.simulator.invariant.Findings;
 import io.matriarch.simulator.invariant.DeadlineExemptions;
+import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -51,7 +50,10 @@ public final class NoStaleCommandTakesEffect implements Checker {
         } else if (traceEvent instanceof PledgeSaved saved) {
             onPledge(atNanos, saved);
         } else if (traceEvent instanceof Told(var _, var instance, ToAgent.Perform perform)) {
-            inTime.merge(perform.operation(), !perform.epoch().isBefore(observed.persistedEpoch(instance)), Boolean::logicalOr);
+            inTime.merge(
+                    perform.operation(),
+                    !perform.epoch().isBefore(observed.persistedEpoch(instance)),
+                    Boolean::logicalOr);
         }
     }
 
@@ -73,7 +75,8 @@ public final class NoStaleCommandTakesEffect implements Checker {
     }
 
     private void judge(long atNanos, InstanceId instance, String what) {
-        exemptions.exemptionForStart(instance, atNanos)
+        exemptions
+                .exemptionForStart(instance, atNanos)
                 .ifPresentOrElse(
                         exemption -> findings.exempted(Invariant.NO_STALE_COMMAND_TAKES_EFFECT, exemption),
                         () -> violated(atNanos, what));

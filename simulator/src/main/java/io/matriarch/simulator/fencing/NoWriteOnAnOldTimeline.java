@@ -1,22 +1,21 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.Rpo;
-import io.matriarch.simulator.invariant.ObservedState;
-import io.matriarch.simulator.invariant.Findings;
 import io.matriarch.simulator.invariant.DeadlineExemptions;
+import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.Rpo;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,16 +1,16 @@
 package io.matriarch.simulator.fencing;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.StandbyDetachments;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.StandbyDetachments;
 
 /** No server becomes writable while another is, under Matriarch or Patroni. One whose synchronous standbys were detached acknowledges nothing, and does not count. */
-public record OnePrimaryAtATime(ObservedState observed, StandbyDetachments revocations, Findings findings) implements Checker {
+public record OnePrimaryAtATime(ObservedState observed, StandbyDetachments revocations, Findings findings)
+        implements Checker {
     @Override
     public void on(long atNanos, TraceEvent traceEvent) {
         if (traceEvent instanceof TraceEvent.BecameWritable became && !revocations.isDetached(became.instance())) {

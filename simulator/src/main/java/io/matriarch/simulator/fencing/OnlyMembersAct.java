@@ -1,14 +1,13 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
-import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.OperatorCommand;
-import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -73,7 +72,9 @@ public record PostmastersOutliveOurFaults(ObservedState observed, Findings findi
                                 <= rto.toNanos() / 2)
                 || isQuorumWithoutAgents(timed)
                 || ((isOnlyMember
-                                || observed.journal().filter(ClusterState::paused).isPresent())
+                                || observed.journal()
+                                        .filter(ClusterState::paused)
+                                        .isPresent())
                         && followsCommands(faults));
     }
 

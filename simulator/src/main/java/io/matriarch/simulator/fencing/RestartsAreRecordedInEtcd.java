@@ -1,18 +1,17 @@
 package io.matriarch.simulator.fencing;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.CeasedToBeWritable;
 import io.matriarch.simulator.history.TraceEvent.EpochRecorded;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.util.Set;
 import java.util.TreeSet;
 

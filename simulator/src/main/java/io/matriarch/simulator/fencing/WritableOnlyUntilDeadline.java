@@ -1,9 +1,8 @@
 package io.matriarch.simulator.fencing;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
@@ -13,13 +12,13 @@ import io.matriarch.simulator.history.TraceEvent.KeyGone;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
 import io.matriarch.simulator.history.TraceEvent.WritesUnguarded;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.StandbyDetachments;
-import io.matriarch.simulator.invariant.ObservedState;
-import io.matriarch.simulator.invariant.Findings;
-import io.matriarch.simulator.invariant.DeadlineExtensions;
 import io.matriarch.simulator.invariant.DeadlineExemptions;
+import io.matriarch.simulator.invariant.DeadlineExtensions;
+import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.StandbyDetachments;
 import java.util.Optional;
 
 /**
@@ -46,7 +45,11 @@ public final class WritableOnlyUntilDeadline implements Checker {
     private final Findings findings;
 
     public WritableOnlyUntilDeadline(
-            ObservedState observed, DeadlineExemptions exemptions, DeadlineExtensions extensions, StandbyDetachments revocations, Findings findings) {
+            ObservedState observed,
+            DeadlineExemptions exemptions,
+            DeadlineExtensions extensions,
+            StandbyDetachments revocations,
+            Findings findings) {
         this.observed = observed;
         this.exemptions = exemptions;
         this.extensions = extensions;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.history;
 
-
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.history;
 
-
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.simulator.fault.PlannedFault;
 import java.util.ArrayList;

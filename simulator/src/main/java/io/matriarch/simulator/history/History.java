@@ -1,6 +1,5 @@
 package io.matriarch.simulator.history;
 
-
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.history;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 

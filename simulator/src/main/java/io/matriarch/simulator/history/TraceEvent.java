@@ -1,17 +1,11 @@
 package io.matriarch.simulator.history;
 
-
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.LoggedDecision;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.ClusterName;
@@ -19,6 +13,11 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import java.time.Duration;
@@ -69,7 +68,8 @@ public sealed interface TraceEvent {
      *
      * @param parent the timeline that {@code timeline} forked off at {@code forkedAt}; itself on the first
      */
-    record BecameWritable(InstanceId instance, Timeline timeline, Timeline parent, Lsn forkedAt) implements TraceEvent {}
+    record BecameWritable(InstanceId instance, Timeline timeline, Timeline parent, Lsn forkedAt)
+            implements TraceEvent {}
 
     /** The server can no longer acknowledge writes. */
     record CeasedToBeWritable(InstanceId instance, String why) implements TraceEvent {

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.html;
 
-
 import io.matriarch.protocol.value.Require;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.html;
 
-
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.Units;
 import java.util.Locale;

@@ -1,7 +1,5 @@
 package io.matriarch.simulator.html;
 
-
-
 /** Tables that scroll by themselves where the page is narrow, so that the page does not. */
 final class Tables {
 

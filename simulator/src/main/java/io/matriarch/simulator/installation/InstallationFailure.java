@@ -1,6 +1,5 @@
 package io.matriarch.simulator.installation;
 
-
 import java.io.Serial;
 
 /** A failure of the installation, with a message for users. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.installation;
 
-
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

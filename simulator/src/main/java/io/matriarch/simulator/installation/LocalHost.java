@@ -1,6 +1,5 @@
 package io.matriarch.simulator.installation;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.installation;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.matriarch.orchestrator.wire.AnswerBody;
-import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.orchestrator.request.ApplyRequest;
-import io.matriarch.orchestrator.wire.ClusterBody;
-import io.matriarch.orchestrator.wire.EventsBody;
 import io.matriarch.orchestrator.request.FailoverRequest;
 import io.matriarch.orchestrator.request.NoBody;
 import io.matriarch.orchestrator.request.PauseRequest;
-import io.matriarch.orchestrator.wire.Problem;
 import io.matriarch.orchestrator.request.SwitchoverRequest;
+import io.matriarch.orchestrator.wire.AnswerBody;
+import io.matriarch.orchestrator.wire.ApplyBody;
+import io.matriarch.orchestrator.wire.ClusterBody;
+import io.matriarch.orchestrator.wire.EventsBody;
+import io.matriarch.orchestrator.wire.Problem;
 import io.matriarch.orchestrator.wire.VerificationBody;
 import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;

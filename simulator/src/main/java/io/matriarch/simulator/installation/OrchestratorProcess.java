@@ -1,6 +1,5 @@
 package io.matriarch.simulator.installation;
 
-
 import io.matriarch.etcd.runtime.ClassPath;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,13 +20,24 @@ public final class OrchestratorProcess {
      *
      * @param inside the prefix that runs a command on its host
      */
-    public static ChildProcess start(ChildProcesses children, WorkDirectory workDirectory, List<String> inside, OrchestratorApi api, RealTime time)
+    public static ChildProcess start(
+            ChildProcesses children,
+            WorkDirectory workDirectory,
+            List<String> inside,
+            OrchestratorApi api,
+            RealTime time)
             throws InterruptedException {
         return start(children, workDirectory, inside, api, time, ownJar());
     }
 
     /** The same from {@code jar}, which may be of another version. */
-    public static ChildProcess start(ChildProcesses children, WorkDirectory workDirectory, List<String> inside, OrchestratorApi api, RealTime time, Path jar)
+    public static ChildProcess start(
+            ChildProcesses children,
+            WorkDirectory workDirectory,
+            List<String> inside,
+            OrchestratorApi api,
+            RealTime time,
+            Path jar)
             throws InterruptedException {
         var command = new ArrayList<String>();
         command.add(javaHome().resolve("bin/java").toString());
@@ -43,7 +53,8 @@ public final class OrchestratorProcess {
         }
         command.addAll(cacheOptions(jar));
         command.addAll(List.of("-jar", jar.toString()));
-        command.addAll(List.of("server", "--config", workDirectory.configuration().toString()));
+        command.addAll(
+                List.of("server", "--config", workDirectory.configuration().toString()));
         var child = children.start("orchestrator", workDirectory.orchestrator(), LocalHost.inside(inside, command));
         var ready = time.await(START_LIMIT, () -> {
             if (!child.isAlive()) {

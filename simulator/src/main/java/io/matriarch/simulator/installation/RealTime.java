@@ -1,8 +1,7 @@
 package io.matriarch.simulator.installation;
 
-
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.installation;
 
-
 import java.util.List;
 
 /** Signals that Java has no method for. */

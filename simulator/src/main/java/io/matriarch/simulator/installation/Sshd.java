@@ -1,6 +1,5 @@
 package io.matriarch.simulator.installation;
 
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,7 +25,13 @@ public final class Sshd {
     private final int port;
     private final RealTime time;
 
-    public Sshd(ChildProcesses children, Programs programs, Account account, WorkDirectory workDirectory, int port, RealTime time) {
+    public Sshd(
+            ChildProcesses children,
+            Programs programs,
+            Account account,
+            WorkDirectory workDirectory,
+            int port,
+            RealTime time) {
         this.children = children;
         this.programs = programs;
         this.account = account;
@@ -50,7 +55,8 @@ public final class Sshd {
                 workDirectory.write(workDirectory.sshdConfiguration(node), configuration(node));
             }
             workDirectory.write(
-                    workDirectory.knownHosts(), nodes.stream().map(this::knownHost).collect(Collectors.joining()));
+                    workDirectory.knownHosts(),
+                    nodes.stream().map(this::knownHost).collect(Collectors.joining()));
         } catch (IOException e) {
             throw new InstallationFailure("sshd's files cannot be written: " + e.getMessage(), e);
         }
@@ -114,8 +120,8 @@ public final class Sshd {
 
     private String knownHost(LocalHost node) {
         try {
-            var key =
-                    Files.readString(Path.of(workDirectory.hostKey(node) + ".pub")).split(" ", -1);
+            var key = Files.readString(Path.of(workDirectory.hostKey(node) + ".pub"))
+                    .split(" ", -1);
             return "[%s]:%d %s %s\n".formatted(node.address(), port, key[0], key[1]);
         } catch (IOException e) {
             throw new InstallationFailure("a host key cannot be read: " + e.getMessage(), e);

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.installation;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

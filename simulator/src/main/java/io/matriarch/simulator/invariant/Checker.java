@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import io.matriarch.simulator.history.TraceEvent;
 
 /** Checks one property of a trial, and reports to its {@link Findings}. */

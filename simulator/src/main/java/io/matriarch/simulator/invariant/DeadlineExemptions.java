@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
@@ -59,7 +58,8 @@ public final class DeadlineExemptions {
         }
         for (var injected : observed.faults().all()) {
             if (injected.hits(instance)) {
-                if (injected.fault() instanceof Fault.MachineStalled && isWithinPauseAftermath(injected, instance, atNanos)) {
+                if (injected.fault() instanceof Fault.MachineStalled
+                        && isWithinPauseAftermath(injected, instance, atNanos)) {
                     return Optional.of(Exemption.MACHINE_PAUSED.reason());
                 }
                 if (injected.fault() instanceof Fault.ClockRate(var _, var rate)
@@ -88,7 +88,9 @@ public final class DeadlineExemptions {
                                         && injected.hits(instance)
                                         && injected.wasActive(
                                                 atNanos,
-                                                preventsAgentStart(injected) ? FIRST_CHECK_NANOS : FIRST_ANSWER_NANOS)));
+                                                preventsAgentStart(injected)
+                                                        ? FIRST_CHECK_NANOS
+                                                        : FIRST_ANSWER_NANOS)));
     }
 
     /** Whether the agent of {@code instance} was gone or stopped within one lease before, so that nothing checked its replication lag. */
@@ -160,7 +162,8 @@ public final class DeadlineExemptions {
     private boolean lostAgentAndWatchdog(InstanceId instance, long atNanos) {
         return observed.watchdogGap(instance)
                 .filter(alone -> alone.untilNanos() - alone.fromNanos() > REPLACED_NANOS)
-                .filter(alone -> alone.untilNanos() == ObservedState.NEVER || atNanos - alone.untilNanos() < FIRST_ANSWER_NANOS)
+                .filter(alone ->
+                        alone.untilNanos() == ObservedState.NEVER || atNanos - alone.untilNanos() < FIRST_ANSWER_NANOS)
                 .filter(alone -> isAgentInactive(instance, atNanos)
                         || observed.agentSinceNanos(instance).orElseThrow() > alone.fromNanos())
                 .isPresent();
@@ -168,7 +171,9 @@ public final class DeadlineExemptions {
 
     /** Whether {@code instance} has an exemption while another instance is the rightful primary. */
     public boolean isOutOfTurn(InstanceId instance, long atNanos) {
-        return observed.rightfulPrimary().filter(leader -> !leader.equals(instance)).isPresent()
+        return observed.rightfulPrimary()
+                        .filter(leader -> !leader.equals(instance))
+                        .isPresent()
                 && exemption(instance, atNanos).isPresent();
     }
 

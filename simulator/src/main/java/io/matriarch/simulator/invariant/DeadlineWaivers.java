@@ -1,11 +1,10 @@
 package io.matriarch.simulator.invariant;
 
-
-import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.state.SitePair;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.Set;

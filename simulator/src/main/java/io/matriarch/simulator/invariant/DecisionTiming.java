@@ -1,7 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
-import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
@@ -11,6 +9,7 @@ import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.time.VirtualTime;
@@ -59,7 +58,10 @@ public final class DecisionTiming {
 
     /** Whether the reported free disk space is enough for a promotion. */
     public static boolean hasDiskSpace(PostgresReport report) {
-        return report.supplies().leastFreeBytes().filter(left -> left < WAL_SEGMENT_BYTES).isEmpty();
+        return report.supplies()
+                .leastFreeBytes()
+                .filter(left -> left < WAL_SEGMENT_BYTES)
+                .isEmpty();
     }
 
     /** The time of a decision comes from the orchestrator's clock, so it is unusable once that was set. */
@@ -102,8 +104,8 @@ public final class DecisionTiming {
     public boolean wasSurelyUnreachable(InstanceId id, long nowNanos) {
         return observed.faults().all().stream()
                 .filter(injected -> severs(injected.fault()) && injected.hits(id))
-                .anyMatch(
-                        injected -> nowNanos - injected.beganNanos() > SEVERED_NANOS && injected.endedNanos() > nowNanos);
+                .anyMatch(injected ->
+                        nowNanos - injected.beganNanos() > SEVERED_NANOS && injected.endedNanos() > nowNanos);
     }
 
     private boolean severs(Fault fault) {

@@ -1,16 +1,15 @@
 package io.matriarch.simulator.invariant;
 
-
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.spec.PatroniTags;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Collection;
 import java.util.Optional;
 

@@ -1,10 +1,9 @@
 package io.matriarch.simulator.invariant;
 
-
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.InstanceTags;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.Optional;
 
 /** Reads the zone settings independently of the product's code. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import java.util.Arrays;
 
 /** Every reason for which a checker lets an invariant or a loss pass, and whether that is a bug to fix or a limit of the design. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.simulator.history.Bounds;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.invariant;
 
-
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.id.InstanceId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.InjectedFault;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 /** The invariants of the design, by its numbers. */
 public enum Invariant {
     NO_WRITE_ON_AN_OLD_TIMELINE(1, "no write is acknowledged on timeline t after one on a later timeline", Kind.SAFETY),

@@ -1,12 +1,11 @@
 package io.matriarch.simulator.invariant;
 
-
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.invariant;
 
-
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.Heard;
 import io.matriarch.simulator.history.TraceEvent.JournalRead;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
@@ -21,7 +20,8 @@ public final class Rpo {
     }
 
     public void on(TraceEvent traceEvent) {
-        if (traceEvent instanceof EventPersisted persisted && persisted.event() instanceof ClusterReconfigured changed) {
+        if (traceEvent instanceof EventPersisted persisted
+                && persisted.event() instanceof ClusterReconfigured changed) {
             bytes = Math.max(bytes, changed.settings().rpoBytes());
         }
     }

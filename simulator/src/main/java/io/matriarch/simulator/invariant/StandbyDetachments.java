@@ -1,11 +1,10 @@
 package io.matriarch.simulator.invariant;
 
-
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
@@ -48,7 +47,9 @@ public final class StandbyDetachments {
                 var holder = InstanceId.parse(name);
                 extensions.leader(atNanos).filter(old -> !old.equals(holder)).ifPresent(revoked::add);
                 // A primary that had already lost the key may also return without knowing of its successor.
-                lastHolder.filter(old -> remainingStandbys(old, epoch).isEmpty()).ifPresent(revoked::add);
+                lastHolder
+                        .filter(old -> remainingStandbys(old, epoch).isEmpty())
+                        .ifPresent(revoked::add);
                 revoked.remove(holder);
                 lastHolder = Optional.of(holder);
                 taken.add(epoch);
@@ -67,7 +68,8 @@ public final class StandbyDetachments {
      * or if it is not writable and has persisted that epoch.
      */
     public Optional<String> objection(InstanceId old, Epoch epoch) {
-        var isOut = !observed.writable().contains(old) && !observed.persistedEpoch(old).isBefore(epoch);
+        var isOut = !observed.writable().contains(old)
+                && !observed.persistedEpoch(old).isBefore(epoch);
         return isOut ? Optional.empty() : remainingStandbys(old, epoch);
     }
 

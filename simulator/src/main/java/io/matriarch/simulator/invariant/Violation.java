@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 /**
  * An invariant did not hold.
  *

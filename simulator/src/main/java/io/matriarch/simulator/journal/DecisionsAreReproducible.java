@@ -1,20 +1,19 @@
 package io.matriarch.simulator.journal;
 
-
-import io.matriarch.orchestrator.explain.PolicyRun;
 import io.matriarch.orchestrator.explain.PolicyOutcome;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.explain.PolicyRun;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.PolicyDecision;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Checker;
-import io.matriarch.simulator.invariant.ObservedState;
+import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,16 @@
 package io.matriarch.simulator.journal;
 
-
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultArea;
+import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
-import io.matriarch.simulator.history.InjectedFault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DecisionTiming;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 
 /**
@@ -73,7 +72,8 @@ public final class EtcdEvidenceIsCurrent implements Checker {
     /** Whether no recent fault can have kept etcd's answers from an orchestrator. */
     private boolean isAnswering(long atNanos) {
         return observed.isBuilt()
-                && observed.faults().active(atNanos, ANSWERED_NANOS).stream().noneMatch(EtcdEvidenceIsCurrent::mayKeepAnswers);
+                && observed.faults().active(atNanos, ANSWERED_NANOS).stream()
+                        .noneMatch(EtcdEvidenceIsCurrent::mayKeepAnswers);
     }
 
     private static boolean mayKeepAnswers(InjectedFault injected) {

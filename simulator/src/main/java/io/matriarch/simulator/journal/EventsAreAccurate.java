@@ -1,11 +1,6 @@
 package io.matriarch.simulator.journal;
 
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
@@ -13,6 +8,7 @@ import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.LeaderPromoted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
@@ -20,16 +16,19 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.fault.FaultArea;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.DecisionTiming;
 import io.matriarch.simulator.invariant.Declared;
 import io.matriarch.simulator.invariant.DeclaredZones;
-import io.matriarch.simulator.invariant.ObservedState;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.invariant.ObservedState;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -228,11 +227,13 @@ public final class EventsAreAccurate implements Checker {
 
     private boolean leads(AgentReport report, Epoch epoch) {
         return report.heldEpoch().equals(Optional.of(epoch))
-                && (report.postgres().mayBeWritable() || observed.externalUpstream().isPresent());
+                && (report.postgres().mayBeWritable()
+                        || observed.externalUpstream().isPresent());
     }
 
     private Optional<String> ofStandbys(StandbySetChosen chosen) {
-        var before = observed.journal().map(ClusterState::standbys).orElseThrow().standbys();
+        var before =
+                observed.journal().map(ClusterState::standbys).orElseThrow().standbys();
         var after = chosen.standbys().standbys();
         var state = observed.journal().orElseThrow();
         if (before.equals(after)
@@ -264,7 +265,8 @@ public final class EventsAreAccurate implements Checker {
     private static String withoutTags(ClusterState state, String reason, Collection<InstanceId> chosen) {
         return state.instances().values().stream()
                 .filter(gone -> (reason.equals(gone.id() + " ranks below the others")
-                                && (!Declared.mayBePromoted(gone.spec()) || Declared.isOutranked(state, gone.id(), chosen)))
+                                && (!Declared.mayBePromoted(gone.spec())
+                                        || Declared.isOutranked(state, gone.id(), chosen)))
                         || (reason.equals(gone.id() + " does not keep up") && Declared.mayCommitAlone(state.settings()))
                         || (reason.equals(gone.id() + " is being drained")
                                 && gone.hostOrNone().phase().isOutOfService())
@@ -298,7 +300,8 @@ public final class EventsAreAccurate implements Checker {
                 || observed.receivedReports().orchestratorsOf(writer).stream()
                         .anyMatch(by -> isUnheard(by, instance)
                                 || observed.receivedReports()
-                                        .hasReported(by, instance, what, decisions.certainNanos(), decisions.lastNanos()));
+                                        .hasReported(
+                                                by, instance, what, decisions.certainNanos(), decisions.lastNanos()));
     }
 
     private boolean isUnheard(String orchestrator, InstanceId instance) {

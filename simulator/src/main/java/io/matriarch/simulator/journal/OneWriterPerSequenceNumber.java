@@ -1,11 +1,10 @@
 package io.matriarch.simulator.journal;
 
-
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Checker;
 import io.matriarch.simulator.invariant.Findings;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

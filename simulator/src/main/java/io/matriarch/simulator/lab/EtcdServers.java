@@ -1,8 +1,7 @@
 package io.matriarch.simulator.lab;
 
-
-import io.matriarch.simulator.installation.LocalEtcd;
 import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalEtcd;
 import io.matriarch.simulator.installation.Programs;
 import java.util.ArrayList;
 import java.util.List;

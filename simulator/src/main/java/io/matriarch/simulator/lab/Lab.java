@@ -1,19 +1,18 @@
 package io.matriarch.simulator.lab;
 
-
-import io.matriarch.simulator.installation.Account;
-import io.matriarch.simulator.installation.OrchestratorApi;
-import io.matriarch.simulator.installation.ChildProcesses;
-import io.matriarch.simulator.installation.LocalEtcd;
-import io.matriarch.simulator.installation.LocalHost;
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.installation.OrchestratorProcess;
-import io.matriarch.simulator.installation.Programs;
-import io.matriarch.simulator.installation.Sshd;
-import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.simulator.installation.WorkDirectory;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.Account;
+import io.matriarch.simulator.installation.ChildProcesses;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalEtcd;
+import io.matriarch.simulator.installation.LocalHost;
+import io.matriarch.simulator.installation.OrchestratorApi;
+import io.matriarch.simulator.installation.OrchestratorProcess;
+import io.matriarch.simulator.installation.Programs;
+import io.matriarch.simulator.installation.RealTime;
+import io.matriarch.simulator.installation.Sshd;
+import io.matriarch.simulator.installation.WorkDirectory;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -93,7 +92,8 @@ public final class Lab implements AutoCloseable {
     }
 
     /** The same with the orchestrator of {@code jar}. After a restart the orchestrator is of this build. */
-    public static Lab build(Path jar, LabNetwork net, ClusterSettings settings, int nodes, RealTime time, Consumer<String> told)
+    public static Lab build(
+            Path jar, LabNetwork net, ClusterSettings settings, int nodes, RealTime time, Consumer<String> told)
             throws InterruptedException {
         return build(jar, "", net, settings, nodes, time, told);
     }
@@ -204,8 +204,8 @@ public final class Lab implements AutoCloseable {
         namespaces.add(net.node(host.instance().seq()), host.address());
         var directory = workDirectory.node(host.instance());
         var disk = LoopDisk.create(workDirectory.root().resolve(host.instance() + ".disk"), directory);
-        var labHost =
-                new LabHost(host, net.node(host.instance().seq()), disk, workDirectory, account, psql(), sshd, namespaces);
+        var labHost = new LabHost(
+                host, net.node(host.instance().seq()), disk, workDirectory, account, psql(), sshd, namespaces);
         hosts.add(labHost);
         try {
             account.own(directory);

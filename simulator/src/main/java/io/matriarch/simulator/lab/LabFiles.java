@@ -1,11 +1,10 @@
 package io.matriarch.simulator.lab;
 
-
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.LocalEtcd;
 import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.WorkDirectory;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -70,7 +69,12 @@ public final class LabFiles {
      * @param javaHome the agents' Java; empty to let them search for one
      */
     public static String configuration(
-            LabNetwork net, WorkDirectory workDirectory, String user, List<LocalEtcd.Member> etcd, String javaHome, String token) {
+            LabNetwork net,
+            WorkDirectory workDirectory,
+            String user,
+            List<LocalEtcd.Member> etcd,
+            String javaHome,
+            String token) {
         return """
                 matriarch {
                   http { listen = "%1$s:%2$d", token = "%3$s" }

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.lab;
 
-
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.installation.Account;
-import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.simulator.installation.NodeProcesses;
 import io.matriarch.simulator.installation.Programs;
 import io.matriarch.simulator.installation.Sshd;
 import io.matriarch.simulator.installation.WorkDirectory;
-import io.matriarch.protocol.id.InstanceId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -323,7 +322,8 @@ public final class LabHost {
 
     /** The history file of a timeline; empty if there is none. */
     public Optional<String> timelineHistory(int timeline) {
-        var file = workDirectory.node(host.instance()).resolve("data/pg_wal").resolve("%08X.history".formatted(timeline));
+        var file =
+                workDirectory.node(host.instance()).resolve("data/pg_wal").resolve("%08X.history".formatted(timeline));
         try {
             return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
         } catch (IOException unreadable) {

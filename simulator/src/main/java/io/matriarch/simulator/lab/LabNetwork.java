@@ -1,6 +1,5 @@
 package io.matriarch.simulator.lab;
 
-
 import io.matriarch.protocol.value.Require;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.lab;
 
-
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.Programs;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.lab;
 
-
 import io.matriarch.agent.system.Signal;
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.Programs;

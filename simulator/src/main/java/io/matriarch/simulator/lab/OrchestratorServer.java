@@ -1,8 +1,7 @@
 package io.matriarch.simulator.lab;
 
-
-import io.matriarch.simulator.installation.OrchestratorApi;
 import io.matriarch.simulator.installation.ChildProcesses;
+import io.matriarch.simulator.installation.OrchestratorApi;
 import io.matriarch.simulator.installation.OrchestratorProcess;
 import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.installation.WorkDirectory;
@@ -17,7 +16,12 @@ public final class OrchestratorServer {
     private final OrchestratorApi api;
     private final RealTime time;
 
-    public OrchestratorServer(String namespace, ChildProcesses children, WorkDirectory workDirectory, OrchestratorApi api, RealTime time) {
+    public OrchestratorServer(
+            String namespace,
+            ChildProcesses children,
+            WorkDirectory workDirectory,
+            OrchestratorApi api,
+            RealTime time) {
         this.namespace = namespace;
         this.children = children;
         this.workDirectory = workDirectory;

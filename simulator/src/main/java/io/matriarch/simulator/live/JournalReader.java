@@ -1,12 +1,11 @@
 package io.matriarch.simulator.live;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.orchestrator.wire.EventBody;
-import io.matriarch.simulator.installation.OrchestratorApi;
-import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.simulator.history.TraceEvent.EventPersisted;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.OrchestratorApi;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.live;
 
-
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.watch.EtcdLeaderWatch;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.lab.Lab;
 import java.util.List;

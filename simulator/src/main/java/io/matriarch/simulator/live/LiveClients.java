@@ -1,9 +1,8 @@
 package io.matriarch.simulator.live;
 
-
-import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import java.sql.Connection;

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.invariant.FinalState;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
@@ -45,7 +44,8 @@ final class LiveFinalState implements FinalState {
         this.hosts = hosts;
         this.journal = List.copyOf(journal);
         this.holder = holder;
-        hosts.forEach(host -> statuses.put(host.instance(), host.ask(STATUS_QUERY).map(ServerStatus::parse)));
+        hosts.forEach(
+                host -> statuses.put(host.instance(), host.ask(STATUS_QUERY).map(ServerStatus::parse)));
     }
 
     /**

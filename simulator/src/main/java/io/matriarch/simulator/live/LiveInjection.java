@@ -1,12 +1,11 @@
 package io.matriarch.simulator.live;
 
-
-import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.trial.OverlappingFaults;
@@ -79,7 +78,8 @@ final class LiveInjection {
     private Runnable start(Fault fault, List<LabHost> targets) {
         return switch (fault) {
             case Fault.OnNodes onNodes ->
-                OverlappingFaults.all(targets.stream().map(host -> onHost(onNodes, host)).toList());
+                OverlappingFaults.all(
+                        targets.stream().map(host -> onHost(onNodes, host)).toList());
             case Fault.NetworkLossy(var probability) ->
                 OverlappingFaults.all(lab.hosts().stream()
                         .map(host -> toggle(

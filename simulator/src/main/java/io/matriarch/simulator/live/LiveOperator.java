@@ -1,11 +1,10 @@
 package io.matriarch.simulator.live;
 
-
-import io.matriarch.simulator.installation.OrchestratorApi;
-import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.OrchestratorApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

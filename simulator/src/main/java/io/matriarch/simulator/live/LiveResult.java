@@ -1,6 +1,5 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.ArrayList;

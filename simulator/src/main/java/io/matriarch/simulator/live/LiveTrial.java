@@ -1,16 +1,15 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.agent.postgres.TimelineHistory;
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.installation.RealTime.Moment;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.check.Checkers;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.RealTime.Moment;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.lab.Lab;
@@ -98,7 +97,8 @@ public final class LiveTrial implements AutoCloseable {
         private final List<Violation> violations = new ArrayList<>();
         private final Coverage coverage = new Coverage();
         private final Checkers checkers = Checkers.fromOutside(Bounds.of(lab.settings()), violations::add);
-        private final WriteDurabilityCheck kept = new WriteDurabilityCheck(lab.settings().rpoBytes(), violations::add);
+        private final WriteDurabilityCheck kept =
+                new WriteDurabilityCheck(lab.settings().rpoBytes(), violations::add);
         private final Moment began = lab.time().now();
         private final LiveTrace observations = new LiveTrace(lab.time().ticker());
         private final LiveTrace inside = observations.beside();
@@ -261,8 +261,8 @@ public final class LiveTrial implements AutoCloseable {
         private TimelineHistory history(LabHost leader) {
             return leader.ask("select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int")
                     .map(Integer::valueOf)
-                    .flatMap(timeline ->
-                            leader.timelineHistory(timeline).map(text -> TimelineHistory.parse(new Timeline(timeline), text)))
+                    .flatMap(timeline -> leader.timelineHistory(timeline)
+                            .map(text -> TimelineHistory.parse(new Timeline(timeline), text)))
                     .orElseGet(TimelineHistory::first);
         }
 

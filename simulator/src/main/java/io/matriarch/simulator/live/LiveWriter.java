@@ -1,6 +1,5 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;

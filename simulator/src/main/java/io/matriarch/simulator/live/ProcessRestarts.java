@@ -1,6 +1,5 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;

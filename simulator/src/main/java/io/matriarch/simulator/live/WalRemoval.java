@@ -1,6 +1,5 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.simulator.lab.LabHost;
 import java.util.List;
 

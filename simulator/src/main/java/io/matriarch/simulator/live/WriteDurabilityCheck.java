@@ -1,6 +1,5 @@
 package io.matriarch.simulator.live;
 
-
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.evidence.Evidence;

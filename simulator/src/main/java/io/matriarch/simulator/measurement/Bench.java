@@ -1,8 +1,7 @@
 package io.matriarch.simulator.measurement;
 
-
-import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

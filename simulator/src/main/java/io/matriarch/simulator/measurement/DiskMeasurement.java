@@ -1,6 +1,5 @@
 package io.matriarch.simulator.measurement;
 
-
 import io.matriarch.agent.process.AgentFiles;
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.persistence.journal.JournalConfig;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.measurement;
 
-
 import io.matriarch.etcd.lease.EtcdLeaderLease;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.measurement;
 
-
 /** A measurement cannot be taken on this machine. The message is for users. */
 public final class MeasurementFailure extends RuntimeException {
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.measurement;
 
-
 import io.matriarch.simulator.measurement.PostgresServers.Server;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,19 +1,18 @@
 package io.matriarch.simulator.measurement;
 
-
-import io.matriarch.agent.server.LocalPostgres;
-import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.agent.server.LocalPostgres;
+import io.matriarch.agent.system.OsAccount;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -51,7 +50,10 @@ final class PostgresServers implements AutoCloseable {
         }
 
         boolean isStreaming() {
-            return observe().upstream().filter(PostgresReport.Upstream::streaming).isPresent();
+            return observe()
+                    .upstream()
+                    .filter(PostgresReport.Upstream::streaming)
+                    .isPresent();
         }
 
         /** As the superuser, without waiting for standbys. */

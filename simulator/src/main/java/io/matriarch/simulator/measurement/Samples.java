@@ -1,6 +1,5 @@
 package io.matriarch.simulator.measurement;
 
-
 import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.calibration.CalibrationFile.Entry;
 import java.util.ArrayList;

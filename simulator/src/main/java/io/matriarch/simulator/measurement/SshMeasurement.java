@@ -1,21 +1,20 @@
 package io.matriarch.simulator.measurement;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.agent.FromAgent.Welcome;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.orchestrator.ssh.AgentInstallation;
 import io.matriarch.orchestrator.ssh.SshConnector;
 import io.matriarch.orchestrator.ssh.SshSettings;
+import io.matriarch.persistence.secret.SecretStore;
+import io.matriarch.protocol.agent.FromAgent.Welcome;
+import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +77,8 @@ public final class SshMeasurement {
     private Attached attach(SshConnector connector) {
         var heard = new LinkedBlockingQueue<TimedLinkEvent>();
         var link = connector.open(
-                profile(), event -> heard.add(new TimedLinkEvent(event, bench.ticker().nanos())));
+                profile(),
+                event -> heard.add(new TimedLinkEvent(event, bench.ticker().nanos())));
         try {
             return awaitAttached(heard);
         } catch (InterruptedException interrupted) {

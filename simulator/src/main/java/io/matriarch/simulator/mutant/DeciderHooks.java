@@ -1,8 +1,7 @@
 package io.matriarch.simulator.mutant;
 
-
-import io.matriarch.etcd.decider.DeciderView;
 import io.matriarch.etcd.client.EtcdTransaction.Condition;
+import io.matriarch.etcd.decider.DeciderView;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,14 +1,11 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constants;
-import io.matriarch.simulator.mutation.Mutation;
-
+import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutation.Constants.EMPTY;
 import static io.matriarch.simulator.mutation.Constants.NONE;
 import static io.matriarch.simulator.mutation.Constants.NOTHING;
 import static io.matriarch.simulator.mutation.Constants.TRUE;
-import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
-import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.mapResult;
 import static io.matriarch.simulator.mutation.Mutation.replaceCall;
@@ -16,6 +13,8 @@ import static io.matriarch.simulator.mutation.Mutation.replaceCall;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 import java.util.stream.Stream;
 

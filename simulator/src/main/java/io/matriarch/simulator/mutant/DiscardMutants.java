@@ -1,9 +1,8 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.mutation.Constants;
 import io.matriarch.simulator.mutation.Mutation;
-
-import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
 /** The rewinds by which ordinary commands destroyed acknowledged commits in earlier releases. */
@@ -71,6 +70,13 @@ final class DiscardMutants {
     }
 
     private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, MutantFamily.REPAIR, wrong, List.of(mutations), FaultScenario.fromCorpus(plan), expected, MOST_SEEDS);
+        return new Mutant(
+                name,
+                MutantFamily.REPAIR,
+                wrong,
+                List.of(mutations),
+                FaultScenario.fromCorpus(plan),
+                expected,
+                MOST_SEEDS);
     }
 }

@@ -1,15 +1,12 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constant;
-import io.matriarch.simulator.mutation.Mutation;
-
-import static io.matriarch.simulator.mutation.Constants.EMPTY;
-import static io.matriarch.simulator.mutation.Constants.FALSE;
-import static io.matriarch.simulator.mutation.Constants.NONE;
-import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
-import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.NONE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 import static io.matriarch.simulator.mutation.Mutation.mapArgument;
@@ -19,6 +16,8 @@ import static io.matriarch.simulator.mutation.Mutation.skipCall;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in deciding whether to fail over, and to which standby. */
@@ -93,7 +92,9 @@ final class ElectionMutants {
                         scripted(0.5, 1, 90, new Fault.ReplicationBroken(Target.ALL))
                                 .and(66, 70, 40, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.LOSS_WITHIN_RPO,
-                        alwaysReturn("core.failover.CandidateRanking$Requirements#mayLackBytes", new Constant.Whole(Long.MAX_VALUE))),
+                        alwaysReturn(
+                                "core.failover.CandidateRanking$Requirements#mayLackBytes",
+                                new Constant.Whole(Long.MAX_VALUE))),
                 mutant(
                         "crashed-leader-not-compared",
                         "after a PostgreSQL crash, a standby is promoted that lacks some of the primary's WAL",
@@ -132,14 +133,19 @@ final class ElectionMutants {
                         anAgentThatStaysAway(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
                         callYields(
-                                ASYNC + "whenLeaseExpired", "core.failover.LeaderCondition$Unreachable#hostAnswers", FALSE),
+                                ASYNC + "whenLeaseExpired",
+                                "core.failover.LeaderCondition$Unreachable#hostAnswers",
+                                FALSE),
                         alwaysReturn("core.failover.Fencing#standbysStillServed", EMPTY_LIST)),
                 mutant(
                         "fence-without-answer-is-done",
                         "fencing that timed out counts as successful",
                         theLeaseRunsOutWhileLoginsHang(),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        replaceCall("orchestrator.cluster.NodeObservations#add", "orchestrator.node.NodeEvent$FenceEnded#outcome", HOOKS + "hopeful")),
+                        replaceCall(
+                                "orchestrator.cluster.NodeObservations#add",
+                                "orchestrator.node.NodeEvent$FenceEnded#outcome",
+                                HOOKS + "hopeful")),
                 mutant(
                         "fence-remembered",
                         "an instance that was fenced once and has rejoined is not fenced again",

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.mutation.Constants;
 import io.matriarch.simulator.mutation.Mutation;
-
-import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,15 +1,14 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Mutation;
-
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutation.Constants.EMPTY;
 import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
 import static io.matriarch.simulator.mutation.Constants.ZERO;
-import static io.matriarch.simulator.mutant.FaultScenario.drawn;
-import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in the evidence that the journal records: the decision is right, but its reasons are missing or wrong. */
@@ -24,17 +23,26 @@ final class EvidenceMutants {
                         "suspected-for-nothing",
                         "a suspicion is journaled without evidence",
                         drawn("postmaster-killed"),
-                        callYields("core.cluster.ClusterReactions#suspect", "core.failover.FailoverPolicy#evidenceOf", EMPTY_LIST)),
+                        callYields(
+                                "core.cluster.ClusterReactions#suspect",
+                                "core.failover.FailoverPolicy#evidenceOf",
+                                EMPTY_LIST)),
                 mutant(
                         "silence-untold",
                         "the evidence states 0 ms for an agent that has not reported for seconds",
                         drawn("host-crashed"),
-                        callYields("core.failover.LeaderEvidence#of", "core.failover.LeaderCondition$Unreachable#silence", ZERO)),
+                        callYields(
+                                "core.failover.LeaderEvidence#of",
+                                "core.failover.LeaderCondition$Unreachable#silence",
+                                ZERO)),
                 mutant(
                         "end-of-wal-untold",
                         "the evidence omits the known end of a stopped primary's WAL",
                         drawn("postmaster-killed"),
-                        callYields("core.failover.LeaderEvidence#of", "core.failover.LeaderCondition$Stopped#endOfWal", EMPTY)),
+                        callYields(
+                                "core.failover.LeaderEvidence#of",
+                                "core.failover.LeaderCondition$Stopped#endOfWal",
+                                EMPTY)),
                 mutant(
                         "refused-without-reasons",
                         "a refused failover omits why each standby was rejected",

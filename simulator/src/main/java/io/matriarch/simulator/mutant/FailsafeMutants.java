@@ -1,13 +1,10 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constant;
-import io.matriarch.simulator.mutation.Mutation;
-
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutation.Constants.EMPTY;
 import static io.matriarch.simulator.mutation.Constants.FALSE;
 import static io.matriarch.simulator.mutation.Constants.TRUE;
-import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
-import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 import static io.matriarch.simulator.mutation.Mutation.mapArgument;
@@ -15,6 +12,8 @@ import static io.matriarch.simulator.mutation.Mutation.mapArgument;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in failsafe mode, in the primary and in the members that acknowledge its requests. */
@@ -89,6 +88,7 @@ final class FailsafeMutants {
 
     private static Mutant mutant(
             String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+        return new Mutant(
+                name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

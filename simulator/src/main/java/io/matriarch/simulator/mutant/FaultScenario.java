@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
@@ -81,7 +80,8 @@ sealed interface FaultScenario {
             var random = new RandomSource(seed).of("mutant strikes");
             var nodes = random.nextInt(settings.leastNodes(), settings.mostNodes() + 1);
             return new FaultPlan(
-                    nodes, strikes.stream().map(scripted -> scripted.draw(random)).toList());
+                    nodes,
+                    strikes.stream().map(scripted -> scripted.draw(random)).toList());
         }
 
         /** One standby cannot acknowledge a failsafe request, so no primary continues without etcd. */

@@ -1,14 +1,11 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constant;
-import io.matriarch.simulator.mutation.Mutation;
-
-import static io.matriarch.simulator.mutation.Constants.FALSE;
-import static io.matriarch.simulator.mutation.Constants.TRUE;
-import static io.matriarch.simulator.mutation.Constants.ZERO;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
+import static io.matriarch.simulator.mutation.Constants.ZERO;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 import static io.matriarch.simulator.mutation.Mutation.mapArgument;
@@ -18,6 +15,8 @@ import static io.matriarch.simulator.mutation.Mutation.skipCall;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in fencing, the lease and the write deadline. */
@@ -36,7 +35,8 @@ final class FencingMutants {
                 mutant(
                         "no-fence",
                         "PostgreSQL is not frozen when its write deadline passes",
-                        scripted(1, 10, 30, new Fault.CutFromEtcd(Target.LEADER)).withoutFailsafe(),
+                        scripted(1, 10, 30, new Fault.CutFromEtcd(Target.LEADER))
+                                .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         alwaysReturn("agent.state.LeaseState#deadlineNanos", new Constant.Whole(NEVER_NANOS))),
                 mutant(
@@ -44,7 +44,10 @@ final class FencingMutants {
                         "a manually promoted standby accepts writes without a lease",
                         fromCorpus("promoted-by-hand"),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        callYields("agent.rules.ServerViewUpdater#observedUp", "protocol.report.PostgresReport#isWritable", FALSE)),
+                        callYields(
+                                "agent.rules.ServerViewUpdater#observedUp",
+                                "protocol.report.PostgresReport#isWritable",
+                                FALSE)),
                 mutant(
                         "no-deadman",
                         "the watchdog process does not stop PostgreSQL when the agent is frozen",
@@ -63,9 +66,16 @@ final class FencingMutants {
                         "the watchdog process is given a wall-clock deadline, which its own clock never reaches",
                         aFrozenAgentOutOfReach(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.rules.StepContext#end", "agent.state.Action$MoveDeadline#<init>", 0, HOOKS + "byTheWallClock"),
                         mapArgument(
-                                "agent.rules.AgentDecider#absorb", "agent.rules.StepContext#acknowledged", 0, HOOKS + "fromTheWallClock")),
+                                "agent.rules.StepContext#end",
+                                "agent.state.Action$MoveDeadline#<init>",
+                                0,
+                                HOOKS + "byTheWallClock"),
+                        mapArgument(
+                                "agent.rules.AgentDecider#absorb",
+                                "agent.rules.StepContext#acknowledged",
+                                0,
+                                HOOKS + "fromTheWallClock")),
                 mutant(
                         "deadman-hears-good-news-only",
                         "the watchdog process is told when the write deadline is extended, but not when it is shortened",
@@ -78,7 +88,10 @@ final class FencingMutants {
                         "a healthy primary is killed as soon as a switchover starts",
                         drawn("switchover"),
                         Invariant.NO_FAILOVER_WITHOUT_A_FAULT,
-                        callYields("agent.rules.LeaseRules#isSucceededWhileStarting", "agent.state.RunningWork#isRunning", TRUE)),
+                        callYields(
+                                "agent.rules.LeaseRules#isSucceededWhileStarting",
+                                "agent.state.RunningWork#isRunning",
+                                TRUE)),
                 mutant(
                         "starts-though-another-shall-lead",
                         "a starting primary is not killed when another instance is to be promoted",
@@ -93,7 +106,9 @@ final class FencingMutants {
                                 .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         replaceCall(
-                                "agent.state.LeaseState#grace", "agent.deadman.WatchdogDeadline$Armed#untilNanos", HOOKS + "muchLater")),
+                                "agent.state.LeaseState#grace",
+                                "agent.deadman.WatchdogDeadline$Armed#untilNanos",
+                                HOOKS + "muchLater")),
                 mutant(
                         "whole-grace-without-a-deadman",
                         "a restarted agent that cannot learn the remaining lease time grants a primary the full grace period",
@@ -106,7 +121,8 @@ final class FencingMutants {
                         "a restarted agent forgets its lease and never releases the leader key",
                         fromCorpus("agent-killed-as-it-gives-way"),
                         Invariant.NO_OPERATION_STUCK,
-                        skipCall("agent.rules.PersistedStateUpdater#copyLease", "agent.state.PersistedState#withLease")),
+                        skipCall(
+                                "agent.rules.PersistedStateUpdater#copyLease", "agent.state.PersistedState#withLease")),
                 mutant(
                         "margin-zero",
                         "the write deadline has no margin, so a primary with a slightly slow clock outlives its lease",
@@ -121,7 +137,10 @@ final class FencingMutants {
                         anAnswerThatWaitedForAFrozenAgent(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                         mapArgument(
-                                "agent.rules.LeaseRules#answered", "agent.rules.LeaseRules#renewed", 2, HOOKS + "whenAnswered"),
+                                "agent.rules.LeaseRules#answered",
+                                "agent.rules.LeaseRules#renewed",
+                                2,
+                                HOOKS + "whenAnswered"),
                         mapArgument(
                                 "agent.rules.LeaseRules#answered",
                                 "agent.rules.LeaseRules#acquired",
@@ -146,8 +165,16 @@ final class FencingMutants {
                                 .and(7, 12, 0, new Fault.AgentKilled(Target.LEADER))
                                 .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.state.LeaseState#atStart", "agent.state.LeaseState#<init>", 2, HOOKS + "confirmed"),
-                        mapArgument("agent.state.LeaseState#atStart", "agent.state.LeaseState#<init>", 3, HOOKS + "aLeaseFromNow")),
+                        mapArgument(
+                                "agent.state.LeaseState#atStart",
+                                "agent.state.LeaseState#<init>",
+                                2,
+                                HOOKS + "confirmed"),
+                        mapArgument(
+                                "agent.state.LeaseState#atStart",
+                                "agent.state.LeaseState#<init>",
+                                3,
+                                HOOKS + "aLeaseFromNow")),
                 mutant(
                         "grace-without-end",
                         "an agent leaves a running primary writable indefinitely while etcd is unreachable",
@@ -155,7 +182,11 @@ final class FencingMutants {
                                 .and(4, 10, 0, new Fault.AgentKilled(Target.LEADER))
                                 .withoutFailsafe(),
                         Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
-                        mapArgument("agent.state.LeaseState#atStart", "agent.state.LeaseState#<init>", 4, HOOKS + "forGood")),
+                        mapArgument(
+                                "agent.state.LeaseState#atStart",
+                                "agent.state.LeaseState#<init>",
+                                4,
+                                HOOKS + "forGood")),
                 mutant(
                         "stale-epoch-accepted",
                         "an agent executes commands of a stale epoch",
@@ -189,7 +220,9 @@ final class FencingMutants {
                         "the orchestrator never reconnects to a host that it fenced over SSH",
                         fromCorpus("agent-cannot-be-started"),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        skipCall("orchestrator.node.NodeSupervisor#onFenceCompleted", "orchestrator.node.NodeSupervisor#open")),
+                        skipCall(
+                                "orchestrator.node.NodeSupervisor#onFenceCompleted",
+                                "orchestrator.node.NodeSupervisor#open")),
                 mutant(
                         "promoted-without-key",
                         "a standby is promoted without the leader key",
@@ -254,6 +287,7 @@ final class FencingMutants {
 
     private static Mutant mutant(
             String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+        return new Mutant(
+                name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

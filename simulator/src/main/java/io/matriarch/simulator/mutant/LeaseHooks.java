@@ -1,12 +1,11 @@
 package io.matriarch.simulator.mutant;
 
-
-import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
+import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.Handover;
-import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.Optional;
 

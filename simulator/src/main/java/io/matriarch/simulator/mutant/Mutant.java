@@ -1,8 +1,7 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Mutation;
-
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /**

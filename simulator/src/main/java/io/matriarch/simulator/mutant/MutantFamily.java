@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 /** The area of a planted bug. */
 public enum MutantFamily {
     FENCING_AND_LEASE("fencing and lease"),

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 /** The outcome of a mutant's trials. */
 public sealed interface MutantOutcome {
 

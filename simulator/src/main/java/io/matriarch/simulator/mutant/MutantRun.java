@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 import java.util.Optional;
 import java.util.stream.Collectors;
 

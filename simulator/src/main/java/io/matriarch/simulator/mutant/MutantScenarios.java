@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 import java.util.List;
 
 /** Runs the trials of one mutant, or the same trials without it. Only for the thread that created it. */

@@ -2,7 +2,6 @@ package io.matriarch.simulator.mutant;
 
 import io.matriarch.simulator.mutation.ClassBytes;
 import io.matriarch.simulator.mutation.MutatingLoader;
-
 import io.matriarch.simulator.trial.TrialRunner;
 import java.util.ArrayList;
 import java.util.List;

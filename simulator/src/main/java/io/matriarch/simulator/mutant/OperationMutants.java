@@ -1,9 +1,8 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.mutation.Constants;
 import io.matriarch.simulator.mutation.Mutation;
-
-import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 
 /** Operations that cannot do without a lost host. */
@@ -37,8 +36,7 @@ final class OperationMutants {
                         "an upgrade returns to the old version by itself although its primary has committed alone",
                         "two-instances-upgrade-loses-its-primary",
                         Invariant.LOSS_WITHIN_RPO,
-                        Mutation.alwaysReturn(
-                                "core.upgrade.OfflineUpgrade#cannotAcknowledge", Constants.TRUE)),
+                        Mutation.alwaysReturn("core.upgrade.OfflineUpgrade#cannotAcknowledge", Constants.TRUE)),
                 mutant(
                         "named-candidate-ignored",
                         "a failover promotes another standby than the named one, which has as much WAL",
@@ -50,8 +48,7 @@ final class OperationMutants {
                         "a rolling restart stops the primary while that commits alone and a standby is about to be synchronous",
                         "rolling-restart-beside-a-new-standby",
                         Invariant.OUTAGE_WITHIN_RTO,
-                        Mutation.alwaysReturn(
-                                "core.replication.NeededStandbys#awaitAdmission", Constants.FALSE)),
+                        Mutation.alwaysReturn("core.replication.NeededStandbys#awaitAdmission", Constants.FALSE)),
                 mutant(
                         "task-without-a-deadline",
                         "a task waits for a lost host beyond its deadline",
@@ -73,6 +70,13 @@ final class OperationMutants {
     }
 
     private static Mutant mutant(String name, String wrong, String plan, Invariant expected, Mutation mutation) {
-        return new Mutant(name, MutantFamily.PROTOCOL, wrong, List.of(mutation), FaultScenario.fromCorpus(plan), expected, MOST_SEEDS);
+        return new Mutant(
+                name,
+                MutantFamily.PROTOCOL,
+                wrong,
+                List.of(mutation),
+                FaultScenario.fromCorpus(plan),
+                expected,
+                MOST_SEEDS);
     }
 }

@@ -1,23 +1,22 @@
 package io.matriarch.simulator.mutant;
 
-
 import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.EffectFactories;
 import akka.persistence.typed.javadsl.EventHandler;
 import io.matriarch.core.observation.Contact;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeEvent;
 import io.matriarch.orchestrator.node.NodeSupervisor;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.member.Membership;
-import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 

@@ -1,14 +1,12 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Mutation;
-
-import static io.matriarch.simulator.mutation.Constants.EMPTY;
-import static io.matriarch.simulator.mutation.Constants.FALSE;
-import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
-import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
+import static io.matriarch.simulator.mutation.Constants.EMPTY;
+import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 import static io.matriarch.simulator.mutation.Mutation.mapArgument;
@@ -20,6 +18,7 @@ import static io.matriarch.simulator.mutation.Mutation.skipCall;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in resending, persisting and deduplicating messages and events. */
@@ -41,13 +40,17 @@ final class ProtocolMutants {
                                 .and(1, 10, 15, new Fault.NetworkLossy(0.3)),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
-                                "orchestrator.node.NodeSupervisor#onAttached", "java.util.Optional#ifPresent", HOOKS + "saidOnce"),
+                                "orchestrator.node.NodeSupervisor#onAttached",
+                                "java.util.Optional#ifPresent",
+                                HOOKS + "saidOnce"),
                         replaceCall(
                                 "orchestrator.node.NodeSupervisor#onAttached",
                                 "java.util.Collection#forEach",
                                 HOOKS + "allSaidOnce"),
                         replaceCall(
-                                "orchestrator.node.NodeSupervisor#repeatAssignment", "java.util.Optional#ifPresent", HOOKS + "saidOnce")),
+                                "orchestrator.node.NodeSupervisor#repeatAssignment",
+                                "java.util.Optional#ifPresent",
+                                HOOKS + "saidOnce")),
                 mutant(
                         "work-said-once",
                         "an unfinished task is not resent to a restarted agent",
@@ -60,14 +63,18 @@ final class ProtocolMutants {
                         fromCorpus("agent-gone-once-more"),
                         Invariant.NO_OPERATION_STUCK,
                         replaceCall(
-                                "orchestrator.node.NodeSupervisor#onAttached", "java.util.Optional#empty", HOOKS + "asToldLast")),
+                                "orchestrator.node.NodeSupervisor#onAttached",
+                                "java.util.Optional#empty",
+                                HOOKS + "asToldLast")),
                 mutant(
                         "failure-said-to-be-done",
                         "a failed task is recorded as completed",
                         fromCorpus("what-has-failed-is-not-done"),
                         Invariant.NO_OPERATION_STUCK,
                         callYields(
-                                "core.instance.TaskProgress#onOutcome", "protocol.report.AgentReport$Outcome#failure", EMPTY)),
+                                "core.instance.TaskProgress#onOutcome",
+                                "protocol.report.AgentReport$Outcome#failure",
+                                EMPTY)),
                 mutant(
                         "failed-restart-ignored",
                         "a parameter rollout completes although a restart failed",
@@ -79,7 +86,10 @@ final class ProtocolMutants {
                         "the agent of a removed instance keeps running",
                         drawn("calm"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("orchestrator.node.NodeSupervisor#onCommand", "orchestrator.node.NodeCommand$Stop#retireAgent", FALSE)),
+                        callYields(
+                                "orchestrator.node.NodeSupervisor#onCommand",
+                                "orchestrator.node.NodeCommand$Stop#retireAgent",
+                                FALSE)),
                 mutant(
                         "refused-off-the-record",
                         "refused commands are not journaled",
@@ -91,7 +101,8 @@ final class ProtocolMutants {
                         "the transaction that acquires the leader key does not check for a newer synchronous standby set",
                         drawn("calm"),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
-                        replaceCall("etcd.lease.LeaderTransactions#take", "java.util.List#of", HOOKS + "withoutTheLast")),
+                        replaceCall(
+                                "etcd.lease.LeaderTransactions#take", "java.util.List#of", HOOKS + "withoutTheLast")),
                 mutant(
                         "old-word-of-etcd",
                         "an etcd outage is not reported, so its last answer is treated as current",
@@ -116,7 +127,10 @@ final class ProtocolMutants {
                         "the journal records a primary as healthy until the moment it was suspected",
                         drawn("host-crashed"),
                         Invariant.THE_JOURNAL_TELLS_THE_TIMES,
-                        callYields("core.cluster.ClusterReactions#suspect", "core.observation.NodeView#lastHealthyAt", EMPTY)),
+                        callYields(
+                                "core.cluster.ClusterReactions#suspect",
+                                "core.observation.NodeView#lastHealthyAt",
+                                EMPTY)),
                 mutant(
                         "failover-begun-again",
                         "a second failover starts while one is in progress",

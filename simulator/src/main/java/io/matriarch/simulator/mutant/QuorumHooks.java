@@ -1,15 +1,14 @@
 package io.matriarch.simulator.mutant;
 
-
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.core.failover.DetachedStandbys;
 import io.matriarch.etcd.lease.LeaderSnapshot;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,15 +1,12 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constant;
-import io.matriarch.simulator.mutation.Mutation;
-
-import static io.matriarch.simulator.mutation.Constants.FALSE;
-import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
-import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
-import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
 import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
+import static io.matriarch.simulator.mutation.Constants.EMPTY_LIST;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 import static io.matriarch.simulator.mutation.Mutation.mapArgument;
@@ -18,9 +15,11 @@ import static io.matriarch.simulator.mutation.Mutation.replaceCall;
 import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.OperatorCommand;
+import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in quorum mode: in the synchronous standby set, and in the failover that detaches it. */
@@ -40,9 +39,15 @@ final class QuorumMutants {
                         scripted(1, 3, 30, new Fault.FsyncStalled(Target.STANDBY))
                                 .and(4, 8, 30, new Fault.HostCrashed(Target.LEADER)),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        callYields("agent.rules.Reporting#isDetachedInEpoch", "agent.rules.StepContext#isEpochPersisted", TRUE),
+                        callYields(
+                                "agent.rules.Reporting#isDetachedInEpoch",
+                                "agent.rules.StepContext#isEpochPersisted",
+                                TRUE),
                         mapArgument(
-                                "agent.rules.Reporting#build", "protocol.report.AgentReport#<init>", 9, HOOKS + "theNewest")),
+                                "agent.rules.Reporting#build",
+                                "protocol.report.AgentReport#<init>",
+                                9,
+                                HOOKS + "theNewest")),
                 mutant(
                         "pledged-and-still-receiving",
                         "a standby reports that it has detached while it still receives WAL from the old primary",
@@ -56,13 +61,18 @@ final class QuorumMutants {
                         // The primary is alive and takes writes.
                         scripted(2, 40, 0, new Fault.ForcedFailover()),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        skipCall("agent.rules.ServerViewUpdater#done", "protocol.report.PostgresReport#withoutPosition")),
+                        skipCall(
+                                "agent.rules.ServerViewUpdater#done",
+                                "protocol.report.PostgresReport#withoutPosition")),
                 mutant(
                         "told-before-it-is-recorded",
                         "synchronous_standby_names changes before etcd records the new set",
                         aStandbyComesAndGoes(),
                         Invariant.LOSS_WITHIN_RPO,
-                        replaceCall("agent.rules.SyncStandbyRules#pursue", "agent.rules.LeaseRules#record", HOOKS + "tellFirst")),
+                        replaceCall(
+                                "agent.rules.SyncStandbyRules#pursue",
+                                "agent.rules.LeaseRules#record",
+                                HOOKS + "tellFirst")),
                 mutant(
                         "former-sets-struck-at-once",
                         "former synchronous standby sets are dropped as soon as a new set is recorded",
@@ -93,7 +103,10 @@ final class QuorumMutants {
                         "every detached standby is assumed to have all WAL of the new primary",
                         aLaggardRemains(),
                         Invariant.LOSS_WITHIN_RPO,
-                        callYields("core.failover.DetachedStandbys#withSameWal", "core.failover.DetachedStandbys$Position#equals", TRUE)),
+                        callYields(
+                                "core.failover.DetachedStandbys#withSameWal",
+                                "core.failover.DetachedStandbys$Position#equals",
+                                TRUE)),
                 mutant(
                         "no-barrier",
                         "a former synchronous standby set is dropped before the new set has caught up",
@@ -118,7 +131,10 @@ final class QuorumMutants {
                         aStaleWalSenderReleasesACommitAndExits(),
                         Invariant.LOSS_WITHIN_RPO,
                         mapArgument(
-                                "agent.rules.SyncStandbyRules#completeChange", "agent.state.SyncStandbyState#reloaded", 0, HOOKS + "theBarrier")),
+                                "agent.rules.SyncStandbyRules#completeChange",
+                                "agent.state.SyncStandbyState#reloaded",
+                                0,
+                                HOOKS + "theBarrier")),
                 mutant(
                         "nobody-counts-by-both",
                         "the record ignores that a WAL sender may combine the quorum size of one set with the members of another",
@@ -151,7 +167,10 @@ final class QuorumMutants {
                         "a failed standby stays in the synchronous standby set, and a failover depends on it",
                         drawn("host-crashed"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("core.replication.SyncStandbyChoice#there", "core.replication.SyncStandbyChoice#isAbsent", FALSE)),
+                        callYields(
+                                "core.replication.SyncStandbyChoice#there",
+                                "core.replication.SyncStandbyChoice#isAbsent",
+                                FALSE)),
                 mutant(
                         "stopped-leader-succeeded-by-less",
                         "once a stopped primary has persisted the new epoch, a detached standby with less WAL is promoted",
@@ -192,13 +211,17 @@ final class QuorumMutants {
                         scripted(2, 6, 0, new Fault.PostmasterKilled(Target.ALL)),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("agent.rules.SyncStandbyRules#mayAcceptWrites", TRUE),
-                        callYields("agent.rules.StepContext#begin", "agent.rules.StepContext#appliesRecordedSet", TRUE)),
+                        callYields(
+                                "agent.rules.StepContext#begin", "agent.rules.StepContext#appliesRecordedSet", TRUE)),
                 mutant(
                         "least-advanced-of-the-pledged",
                         "the detached standby with the least WAL is promoted",
                         aLaggardRemains(),
                         Invariant.THE_BEST_IS_PROMOTED,
-                        replaceCall("core.failover.DetachedStandbys#bestOf", "java.util.stream.Stream#max", HOOKS + "least"),
+                        replaceCall(
+                                "core.failover.DetachedStandbys#bestOf",
+                                "java.util.stream.Stream#max",
+                                HOOKS + "least"),
                         replaceCall(
                                 "core.failover.DetachedStandbys#bestOf",
                                 "core.failover.DetachedStandbys#noFurtherThan",
@@ -208,7 +231,8 @@ final class QuorumMutants {
                         "a standby uses the same application_name in every epoch",
                         drawn("node-cut-off"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        replaceCall("protocol.leadership.StandbyName#of", "java.util.Optional#map", HOOKS + "withoutEpoch"),
+                        replaceCall(
+                                "protocol.leadership.StandbyName#of", "java.util.Optional#map", HOOKS + "withoutEpoch"),
                         callYields("agent.rules.SyncStandbyRules#linksOfEpoch", "java.lang.String#endsWith", TRUE)),
                 mutant(
                         "vouched-for-while-it-may-count-nobody",
@@ -233,7 +257,10 @@ final class QuorumMutants {
                         scripted(1, 2, 40, new Fault.HostCrashed(Target.STANDBY))
                                 .and(3, 4, 40, new Fault.HostCrashed(Target.CANDIDATE)),
                         Invariant.LOSS_WITHIN_RPO,
-                        callYields("core.replication.SyncStandbyChoice#event", "protocol.leadership.StandbySet#isEmpty", FALSE)),
+                        callYields(
+                                "core.replication.SyncStandbyChoice#event",
+                                "protocol.leadership.StandbySet#isEmpty",
+                                FALSE)),
                 mutant(
                         "always-strict",
                         "commits wait for a lost standby although pg_sync_strict is false",
@@ -257,7 +284,10 @@ final class QuorumMutants {
                         "all timeouts are derived from a pg_rto of 60 s",
                         drawn("host-crashed"),
                         Invariant.OUTAGE_WITHIN_RTO,
-                        callYields("core.observation.Timings#derive", "java.time.Duration#toSeconds", new Constant.Whole(60))),
+                        callYields(
+                                "core.observation.Timings#derive",
+                                "java.time.Duration#toSeconds",
+                                new Constant.Whole(60))),
                 mutant(
                         "nosync-acknowledges",
                         "commits wait for a standby that is tagged nosync",
@@ -376,6 +406,7 @@ final class QuorumMutants {
 
     private static Mutant mutant(
             String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, MutantFamily.QUORUM, wrong, List.of(mutations), inQuorumMode(exposure), expected, MOST_SEEDS);
+        return new Mutant(
+                name, MutantFamily.QUORUM, wrong, List.of(mutations), inQuorumMode(exposure), expected, MOST_SEEDS);
     }
 }

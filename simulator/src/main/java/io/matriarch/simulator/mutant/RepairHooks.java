@@ -1,10 +1,9 @@
 package io.matriarch.simulator.mutant;
 
-
-import io.matriarch.agent.state.PersistedState;
-import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.state.PersistedState;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.wal.DiscardableWal;
 

@@ -1,14 +1,12 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Mutation;
-
+import static io.matriarch.simulator.mutant.FaultScenario.drawn;
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
+import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutation.Constants.EMPTY;
 import static io.matriarch.simulator.mutation.Constants.FALSE;
 import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutation.Constants.ZERO;
-import static io.matriarch.simulator.mutant.FaultScenario.drawn;
-import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
-import static io.matriarch.simulator.mutant.FaultScenario.scripted;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 import static io.matriarch.simulator.mutation.Mutation.mapArgument;
@@ -18,6 +16,7 @@ import static io.matriarch.simulator.mutation.Mutation.skipCall;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in rejoining and repairing instances, and in the limits on retries. */
@@ -35,7 +34,8 @@ final class RepairMutants {
                         "a server with diverged WAL is started as a standby without a rewind",
                         scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        mapArgument("agent.rules.Following#start", "agent.rules.Rebuilding#begin", 1, HOOKS + "asItIs")),
+                        mapArgument(
+                                "agent.rules.Following#start", "agent.rules.Rebuilding#begin", 1, HOOKS + "asItIs")),
                 repair(
                         "copied-without-need",
                         "a server with diverged WAL is cloned although a rewind would suffice",
@@ -71,7 +71,10 @@ final class RepairMutants {
                         "a primary whose data directory is missing runs initdb",
                         fromCorpus("leader-comes-back-without-its-data"),
                         Invariant.DATA_IS_NEVER_DELETED_UNREPLACED,
-                        callYields("agent.rules.Leading#initialize", "protocol.agent.Assignment$Lead#mayInitialize", TRUE)),
+                        callYields(
+                                "agent.rules.Leading#initialize",
+                                "protocol.agent.Assignment$Lead#mayInitialize",
+                                TRUE)),
                 repair(
                         "data-of-another-cluster",
                         "a primary starts on the data directory of another cluster",
@@ -104,7 +107,9 @@ final class RepairMutants {
                         drawn("host-crashed"),
                         Invariant.CONVERGES_AFTER_HEALING,
                         replaceCall(
-                                "agent.rules.Leading#asPrimary", "agent.rules.ServerView#converged", HOOKS + "alwaysAfterTheFirst"),
+                                "agent.rules.Leading#asPrimary",
+                                "agent.rules.ServerView#converged",
+                                HOOKS + "alwaysAfterTheFirst"),
                         callYields("agent.rules.Following#stream", "agent.rules.ServerView#converged", TRUE)),
                 repair(
                         "wal-kept-for-who-streams-from-another",
@@ -148,7 +153,10 @@ final class RepairMutants {
                         scripted(1, 10, 20, new Fault.NodeCutOff(Target.LEADER))
                                 .and(1, 1, 60, new Fault.RewindFails(Target.ALL)),
                         Invariant.CONVERGES_AFTER_HEALING,
-                        replaceCall("agent.rules.Following#fromStopped", "agent.rules.Following#cloneWhenDue", HOOKS + "copyAtFirstOnly")),
+                        replaceCall(
+                                "agent.rules.Following#fromStopped",
+                                "agent.rules.Following#cloneWhenDue",
+                                HOOKS + "copyAtFirstOnly")),
                 repair(
                         "removed-wal-awaited",
                         "a standby keeps requesting WAL that the primary has removed",
@@ -186,7 +194,10 @@ final class RepairMutants {
                                 "core.failover.LeaderCondition#of",
                                 "core.observation.NodeView#contact",
                                 "simulator.mutant.OrchestratorHooks#lostWhenLate"),
-                        callYields("core.failover.LeaderCondition#whenDetached", "core.observation.Timings#silence", ZERO)),
+                        callYields(
+                                "core.failover.LeaderCondition#whenDetached",
+                                "core.observation.Timings#silence",
+                                ZERO)),
                 stability(
                         "lost-at-once",
                         "a brief interruption of streaming marks a standby as unavailable",
@@ -242,7 +253,10 @@ final class RepairMutants {
                         "a primary is demoted for a switchover whose candidate has become unavailable",
                         fromCorpus("successor-gone-before-the-leader-stops"),
                         Invariant.NO_OPERATION_STUCK,
-                        callYields("core.leadership.SwitchoverProgress#onPreparation", "core.observation.Streaming#isConfirmedNow", TRUE)),
+                        callYields(
+                                "core.leadership.SwitchoverProgress#onPreparation",
+                                "core.observation.Streaming#isConfirmedNow",
+                                TRUE)),
                 stability(
                         "refusal-repeated",
                         "the same refusal is journaled repeatedly",

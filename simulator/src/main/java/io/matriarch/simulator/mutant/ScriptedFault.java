@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutant;
 
-
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import java.time.Duration;

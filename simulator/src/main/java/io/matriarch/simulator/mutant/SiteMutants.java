@@ -1,17 +1,16 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constants;
-import io.matriarch.simulator.mutation.Mutation;
-
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.OperatorCommand;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in the change of direction between two sites. */
 final class SiteMutants {
     private static final int MOST_SEEDS = 80;
-    private static final String SITE = "cluster.internal.site.";
+    private static final String SITE = "core.site.";
 
     private SiteMutants() {}
 
@@ -65,11 +64,15 @@ final class SiteMutants {
                         "a standby leader is promoted before its checkpointer has turned synchronous replication on",
                         List.of(
                                 Mutation.skipCall(
-                                        "agent.rules.StandbyLeading#pursue", "agent.rules.SyncStandbyRules#prepareForSiteSwitch"),
+                                        "agent.rules.StandbyLeading#pursue",
+                                        "agent.rules.SyncStandbyRules#prepareForSiteSwitch"),
                                 Mutation.callYields(
-                                        "agent.rules.SyncStandbyRules#apply", "java.util.List#contains", Constants.TRUE)),
+                                        "agent.rules.SyncStandbyRules#apply",
+                                        "java.util.List#contains",
+                                        Constants.TRUE)),
                         new FaultScenario.InQuorumMode(new FaultScenario.OfSize(
-                                3, FaultScenario.scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_SWITCHOVER)))),
+                                3,
+                                FaultScenario.scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_SWITCHOVER)))),
                         Invariant.LOSS_WITHIN_RPO,
                         4 * MOST_SEEDS),
                 mutant(

@@ -1,16 +1,15 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constant;
-import io.matriarch.simulator.mutation.Mutation;
-
+import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutation.Constants.FALSE;
 import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutation.Constants.ZERO;
-import static io.matriarch.simulator.mutant.FaultScenario.fromCorpus;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 
 /** Bugs in how the synchronous set of a cluster that is not strict follows its standbys (ADR 66). */

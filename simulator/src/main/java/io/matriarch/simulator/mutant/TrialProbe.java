@@ -1,9 +1,8 @@
 package io.matriarch.simulator.mutant;
 
-
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.EndlessException;
 import io.matriarch.simulator.trial.TrialRunner;
 import io.matriarch.simulator.trial.TrialSettings;

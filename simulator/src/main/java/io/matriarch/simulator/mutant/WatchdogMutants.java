@@ -1,23 +1,22 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constant;
-import io.matriarch.simulator.mutation.Constants;
-import io.matriarch.simulator.mutation.Mutation;
-
-import static io.matriarch.simulator.mutation.Constants.FALSE;
-import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutant.FaultScenario.drawn;
 import static io.matriarch.simulator.mutant.FaultScenario.inQuorumMode;
 import static io.matriarch.simulator.mutant.FaultScenario.scripted;
+import static io.matriarch.simulator.mutation.Constants.FALSE;
+import static io.matriarch.simulator.mutation.Constants.TRUE;
 import static io.matriarch.simulator.mutation.Mutation.alwaysReturn;
 import static io.matriarch.simulator.mutation.Mutation.callYields;
 import static io.matriarch.simulator.mutation.Mutation.mapArgument;
 import static io.matriarch.simulator.mutation.Mutation.skipCall;
 
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.OperatorCommand;
+import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constant;
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -118,7 +117,8 @@ final class WatchdogMutants {
                 mutant(
                         "thawed-without-the-other-site",
                         "a primary is thawed before the other site has been asked",
-                        new FaultScenario.OfSize(3, scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER))),
+                        new FaultScenario.OfSize(
+                                3, scripted(1, 1, 0, new Fault.Command(OperatorCommand.SITE_DISASTER))),
                         Invariant.ONE_WRITABLE_SITE,
                         alwaysReturn("agent.rules.SiteLink#allowsThaw", TRUE)),
                 mutant(
@@ -131,7 +131,9 @@ final class WatchdogMutants {
                         UNFENCED,
                         alwaysReturn(DEADLINE + "isUnproven", FALSE),
                         callYields(
-                                "agent.rules.LeaseRules#leastRecorded", "protocol.report.PostgresReport#isWritable", TRUE)));
+                                "agent.rules.LeaseRules#leastRecorded",
+                                "protocol.report.PostgresReport#isWritable",
+                                TRUE)));
     }
 
     private static List<Mutant> ofWaivers() {
@@ -350,6 +352,7 @@ final class WatchdogMutants {
 
     private static Mutant mutant(
             String name, String wrong, FaultScenario exposure, Invariant expected, Mutation... mutations) {
-        return new Mutant(name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
+        return new Mutant(
+                name, MutantFamily.FENCING_AND_LEASE, wrong, List.of(mutations), exposure, expected, MOST_SEEDS);
     }
 }

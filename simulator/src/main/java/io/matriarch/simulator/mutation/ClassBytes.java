@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 /** The constants that mutations use. */
 public final class Constants {
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;

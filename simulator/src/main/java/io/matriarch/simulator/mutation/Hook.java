@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
 import java.lang.constant.ClassDesc;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 import java.util.List;
 
 /**

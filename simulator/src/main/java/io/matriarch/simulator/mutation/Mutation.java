@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 /**
  * One change to the byte code of one method. A hook is a static method of the simulator with public types. Any
  * parameters beyond the documented ones receive the rewritten method's {@code this}, if it has one, and its parameters.

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 /** A mutation does not match its target: the code has changed, and the mutant has to be updated. */
 final class MutationMissed extends RuntimeException {
 

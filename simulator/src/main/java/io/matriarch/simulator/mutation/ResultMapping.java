@@ -1,6 +1,5 @@
 package io.matriarch.simulator.mutation;
 
-
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
@@ -19,7 +18,8 @@ final class ResultMapping implements CodeTransform {
     private final MethodParameters frame;
     private final AtomicInteger changes;
 
-    ResultMapping(Mutation.MapResult mutation, MethodModel method, Hook hook, MethodParameters frame, AtomicInteger changes) {
+    ResultMapping(
+            Mutation.MapResult mutation, MethodModel method, Hook hook, MethodParameters frame, AtomicInteger changes) {
         this.mutation = mutation;
         this.method = method;
         this.hook = hook;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.network;
 
-
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.network;
 
-
 import io.matriarch.protocol.id.InstanceId;
 
 /**

@@ -1,13 +1,12 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
-import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.postgres.VirtualPostgres;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.protocol.agent.TakeoverPlan;
 import java.util.Optional;
 

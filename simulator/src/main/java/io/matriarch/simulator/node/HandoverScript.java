@@ -1,15 +1,14 @@
 package io.matriarch.simulator.node;
 
-
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.orchestrator.handover.HandoverFailure;
 import io.matriarch.orchestrator.handover.HandoverHosts;
-import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.protocol.agent.TakeoverPlan;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
-import io.matriarch.simulator.etcd.VirtualEtcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +27,11 @@ final class HandoverScript implements HandoverHosts {
     private Duration elapsed = Duration.ZERO;
 
     HandoverScript(
-            NetworkHost from, Network network, VirtualEtcd etcd, VirtualPatroni patroni, Function<InstanceId, Node> nodes) {
+            NetworkHost from,
+            Network network,
+            VirtualEtcd etcd,
+            VirtualPatroni patroni,
+            Function<InstanceId, Node> nodes) {
         this.from = from;
         this.network = network;
         this.etcd = etcd;

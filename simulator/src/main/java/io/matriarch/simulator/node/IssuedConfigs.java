@@ -1,12 +1,11 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.NewerConfiguration;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.NewerConfiguration;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,24 +1,23 @@
 package io.matriarch.simulator.node;
 
-
+import io.matriarch.agent.identity.Identity;
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.state.PersistedState;
-import io.matriarch.agent.identity.Identity;
 import io.matriarch.etcd.client.EtcdStep;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
-import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.postgres.VirtualPostgres;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.simulator.time.MovableEvent;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Instant;

@@ -1,15 +1,14 @@
 package io.matriarch.simulator.node;
 
-
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Release;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Duration;
 import java.util.SortedMap;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.protocol.id.NodeAddress;
 import java.time.Duration;
 import java.util.Optional;

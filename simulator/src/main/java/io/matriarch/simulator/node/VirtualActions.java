@@ -1,27 +1,26 @@
 package io.matriarch.simulator.node;
 
-
-import io.matriarch.agent.state.Action;
+import io.matriarch.agent.deadman.WatchdogDeadline;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.rules.AgentState;
+import io.matriarch.agent.state.Action;
 import io.matriarch.agent.state.Input;
 import io.matriarch.agent.state.LeaseCall;
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-import io.matriarch.agent.deadman.WatchdogDeadline;
-import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Publication;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.backup.ArchiveReport;
+import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.backup.ArchiveReport;
-import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.etcd.VirtualLease;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.postgres.VirtualPostgres;
 import java.time.Duration;
 import java.util.Collections;
@@ -48,6 +47,7 @@ final class VirtualActions {
     private Optional<ProvenDeadline> proof = Optional.empty();
     /** The write deadline that the watchdog was last given. */
     private Optional<Long> deadline = Optional.empty();
+
     private ServerSettings settings;
     private Optional<Due> due = Optional.empty();
     private Optional<FailsafeRequest> failsafeRequest = Optional.empty();
@@ -57,7 +57,12 @@ final class VirtualActions {
     /** How long the next health check takes. */
     private long healthCheckNanos;
 
-    VirtualActions(AgentEnvironment host, VirtualAgent agent, VirtualLease lease, VirtualFenceWatch fence, AgentConfig config) {
+    VirtualActions(
+            AgentEnvironment host,
+            VirtualAgent agent,
+            VirtualLease lease,
+            VirtualFenceWatch fence,
+            AgentConfig config) {
         this.host = host;
         this.agent = agent;
         this.lease = lease;
@@ -128,7 +133,8 @@ final class VirtualActions {
                 VirtualMemberProbe.start(
                         host, member.address(), timeout, result -> agent.put(new Input.MemberProbed(id, result)));
             case Action.CheckRepository checkHealth ->
-                agent.put(new Input.RepositoryChecked(checkHealth.id(), new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
+                agent.put(new Input.RepositoryChecked(
+                        checkHealth.id(), new ArchiveReport(List.of(), Optional.empty(), Optional.empty())));
             case Action.Backup backup ->
                 host.postgres().files().backUp(outcome -> agent.put(new Input.BackedUp(backup.id(), outcome)));
             case Action.Restore restore ->

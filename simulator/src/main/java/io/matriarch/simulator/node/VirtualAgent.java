@@ -1,20 +1,19 @@
 package io.matriarch.simulator.node;
 
-
+import io.matriarch.agent.decider.OwnView;
 import io.matriarch.agent.rules.AgentDecider;
 import io.matriarch.agent.rules.AgentState;
+import io.matriarch.agent.rules.Step;
 import io.matriarch.agent.state.Input;
 import io.matriarch.agent.state.PersistedState;
-import io.matriarch.agent.rules.Step;
-import io.matriarch.agent.decider.OwnView;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.job.JobOrders;
-import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.simulator.etcd.VirtualLease;
+import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -88,8 +87,8 @@ final class VirtualAgent implements VirtualWatchdog.ConnectedAgent {
         host.clock()
                 .after(
                         starting,
-                        () -> execute(() ->
-                                takeover.ifPlanned(() -> host.stateFile().read(pledge -> execute(() -> begin(pledge))))));
+                        () -> execute(() -> takeover.ifPlanned(
+                                () -> host.stateFile().read(pledge -> execute(() -> begin(pledge))))));
     }
 
     private void begin(PersistedState pledge) {

@@ -1,12 +1,11 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.orchestrator.node.NodeProfile;
+import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.PasswordChange;
 import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.id.RoleName;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,21 +1,20 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.node.NodeConnector;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.postgres.Handshake;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +53,8 @@ public final class VirtualConnector implements NodeConnector {
             History history,
             IssuedConfigs.Guard guard) {
         this.guard = guard;
-        way = new OrchestratorPath(orchestrator, time, randomSource.of("connector " + orchestrator), calibration, network, history);
+        way = new OrchestratorPath(
+                orchestrator, time, randomSource.of("connector " + orchestrator), calibration, network, history);
         this.nodes = nodes;
         hello = new ToAgent.Hello(ToAgent.PROTOCOL_VERSION, "%s, %d".formatted(orchestrator, time.nowNanos()));
     }

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.node;
 
-
-import io.matriarch.agent.state.Input;
 import io.matriarch.agent.decider.DeciderHost;
 import io.matriarch.agent.decider.DeciderLoop;
 import io.matriarch.agent.decider.OwnView;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.agent.state.Input;
+import io.matriarch.core.time.Ticker;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.simulator.etcd.VirtualCaller;
+import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.Consumer;
@@ -29,7 +28,12 @@ final class VirtualDecider implements DeciderHost {
     private long operations;
 
     /** @param process runs a step as a thread of the agent's process */
-    VirtualDecider(AgentEnvironment host, AgentConfig config, long processId, Consumer<Runnable> process, Consumer<Input> agent) {
+    VirtualDecider(
+            AgentEnvironment host,
+            AgentConfig config,
+            long processId,
+            Consumer<Runnable> process,
+            Consumer<Input> agent) {
         this.host = host;
         this.process = process;
         this.agent = agent;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.simulator.postgres.VirtualPostgres;
 import java.time.Duration;
 import java.util.Optional;

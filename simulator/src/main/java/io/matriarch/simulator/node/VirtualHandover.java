@@ -1,20 +1,19 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.core.handover.HandoverProgress;
-import io.matriarch.orchestrator.cluster.HandoverWork;
-import io.matriarch.orchestrator.handover.HandoverSteps;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdStep;
+import io.matriarch.orchestrator.cluster.HandoverWork;
+import io.matriarch.orchestrator.handover.HandoverSteps;
 import io.matriarch.persistence.secret.SecretStore;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
-import io.matriarch.simulator.etcd.VirtualEtcd;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

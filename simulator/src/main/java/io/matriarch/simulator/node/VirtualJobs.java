@@ -1,13 +1,12 @@
 package io.matriarch.simulator.node;
 
-
-import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.host.Software;
 import io.matriarch.protocol.job.JobOrders;
+import io.matriarch.protocol.job.JobPreparation;
 import io.matriarch.protocol.job.JobResult;
 import io.matriarch.protocol.job.JobStatus;
-import io.matriarch.protocol.job.JobPreparation;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.report.IntegrityReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

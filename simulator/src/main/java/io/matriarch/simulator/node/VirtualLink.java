@@ -1,14 +1,13 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.orchestrator.node.NodeConnector.Link;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.orchestrator.node.NodeProfile;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.time.ScheduledEvent;
 import java.time.Duration;
@@ -51,7 +50,10 @@ final class VirtualLink implements Link, SshConnect.Caller {
 
         void connectToSocket() {
             there().atNode(() -> {
-                var listener = there().node().process().filter(VirtualAgent::isListening).map(VirtualAgent::socket);
+                var listener = there().node()
+                        .process()
+                        .filter(VirtualAgent::isListening)
+                        .map(VirtualAgent::socket);
                 if (listener.isEmpty()) {
                     var hasProcess = there().node().process().isPresent();
                     there().atOrchestrator(() -> notOpened(hasProcess));

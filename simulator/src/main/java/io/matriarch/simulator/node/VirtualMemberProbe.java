@@ -1,10 +1,9 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.state.MemberProbeResult;
-import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.report.HostProbe;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -30,7 +29,8 @@ final class VirtualMemberProbe {
                 host.members()
                         .apply(address)
                         .ifPresentOrElse(
-                                new VirtualMemberProbe(host, done)::ask, () -> done.accept(new MemberProbeResult.Unknown()));
+                                new VirtualMemberProbe(host, done)::ask,
+                                () -> done.accept(new MemberProbeResult.Unknown()));
             }
         });
     }

@@ -1,19 +1,18 @@
 package io.matriarch.simulator.node;
 
-
-import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.simulator.time.VirtualTime;
-import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.etcd.VirtualEtcd;
+import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.postgres.SyncRule;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

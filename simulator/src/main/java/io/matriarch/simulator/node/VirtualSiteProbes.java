@@ -1,6 +1,5 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.agent.state.Input;
 import io.matriarch.protocol.agent.Assignment;

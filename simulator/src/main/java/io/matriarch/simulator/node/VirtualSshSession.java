@@ -1,6 +1,5 @@
 package io.matriarch.simulator.node;
 
-
 import java.util.function.Consumer;
 
 /** One SSH connection of an orchestrator to a node, logged in. */

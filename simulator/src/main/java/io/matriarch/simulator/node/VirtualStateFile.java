@@ -1,11 +1,10 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Delay;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.state.LeaseCall;
 import io.matriarch.agent.state.PersistedState;
@@ -74,14 +73,18 @@ record VirtualTakeover(AgentEnvironment host, HandoverFiles files, VirtualAgent 
     }
 
     private void keep(Assignment assignment, Optional<LeaderLease.LeaseHandle> held, Runnable then) {
-        host.stateFile().write(new PersistedState(assignment.epoch(), Optional.of(assignment), held, List.of()), agent, saved -> {
-            if (saved) {
-                files.takenOver();
-                host.watchdog().startAtRest();
-                then.run();
-            } else {
-                agent.kill("cannot write its state file");
-            }
-        });
+        host.stateFile()
+                .write(
+                        new PersistedState(assignment.epoch(), Optional.of(assignment), held, List.of()),
+                        agent,
+                        saved -> {
+                            if (saved) {
+                                files.takenOver();
+                                host.watchdog().startAtRest();
+                                then.run();
+                            } else {
+                                agent.kill("cannot write its state file");
+                            }
+                        });
     }
 }

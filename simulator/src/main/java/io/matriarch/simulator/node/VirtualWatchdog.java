@@ -1,11 +1,10 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.deadman.WatchdogRule;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.postgres.VirtualPostgres;
 import java.time.Duration;
 import java.util.Optional;
@@ -199,7 +198,10 @@ final class VirtualWatchdog {
             mayBeFrozen = true;
             postgres.freeze(true);
             var next = now + WatchdogRule.AGENT_GOES_FIRST_NANOS;
-            timer.set(inForce instanceof WatchdogDeadline.Armed guard ? Math.clamp(guard.untilNanos(), now + 1, next) : next);
+            timer.set(
+                    inForce instanceof WatchdogDeadline.Armed guard
+                            ? Math.clamp(guard.untilNanos(), now + 1, next)
+                            : next);
         } else if (rule == WatchdogRule.LET_RUN) {
             letRun();
         } else if (!postgres.isRunning()) {

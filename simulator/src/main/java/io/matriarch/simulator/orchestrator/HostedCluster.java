@@ -1,6 +1,5 @@
 package io.matriarch.simulator.orchestrator;
 
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;

@@ -1,29 +1,28 @@
 package io.matriarch.simulator.orchestrator;
 
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
-import io.matriarch.orchestrator.cluster.ClusterActor;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.orchestrator.cluster.ClusterDependencies;
 import io.matriarch.core.site.SiteMessenger;
+import io.matriarch.orchestrator.cluster.ClusterActor;
+import io.matriarch.orchestrator.cluster.ClusterDependencies;
 import io.matriarch.persistence.journal.JournalHead;
 import io.matriarch.persistence.journal.PersistenceIds;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.JournalRow;
 import io.matriarch.simulator.runtime.VirtualDatabase;
 import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
-import io.matriarch.simulator.network.NetworkHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

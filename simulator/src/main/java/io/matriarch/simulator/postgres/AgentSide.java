@@ -1,8 +1,7 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import java.util.ArrayList;
 import java.util.List;

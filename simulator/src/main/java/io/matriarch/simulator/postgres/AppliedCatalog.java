@@ -1,10 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.protocol.member.PasswordChange;
 import io.matriarch.protocol.report.DatabaseObjectsReport;
 import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.member.PasswordChange;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,12 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -64,7 +63,11 @@ final class CloneAndRewind {
 
     /** @param keeps the server that it will stream from, whose slot retains the WAL */
     private void cloneFrom(
-            VirtualServer source, VirtualServer keeps, Upstream leader, Consumer<Progress> progress, Consumer<WorkResult> ended) {
+            VirtualServer source,
+            VirtualServer keeps,
+            Upstream leader,
+            Consumer<Progress> progress,
+            Consumer<WorkResult> ended) {
         var there = disk.data();
         var theirs = source.data();
         if (there != null && !there.system.equals(theirs.system)) {
@@ -163,7 +166,8 @@ final class CloneAndRewind {
             data.checkpointTimeline = data.branch.timeline;
             peerQueries.ask(leader, answer -> {
                 switch (answer) {
-                    case PeerQueries.Answer.None(var why) -> ended.accept(AgentSide.timedOut("pg_rewind: error: " + why));
+                    case PeerQueries.Answer.None(var why) ->
+                        ended.accept(AgentSide.timedOut("pg_rewind: error: " + why));
                     case PeerQueries.Answer.Value(var source) -> rewind(data, source, ended);
                 }
             });
@@ -230,8 +234,8 @@ final class CloneAndRewind {
     void discardReplaced(Consumer<WorkResult> done) {
         agent.after(DELETE_NANOS, () -> {
             if (disk.discardReplaced()) {
-                agent.machine.history.note(
-                        new TraceEvent.LeftoverDeleted(agent.machine.self, isStreaming(agent.server.receiver.stream())));
+                agent.machine.history.note(new TraceEvent.LeftoverDeleted(
+                        agent.machine.self, isStreaming(agent.server.receiver.stream())));
             }
             done.accept(AgentSide.done());
         });

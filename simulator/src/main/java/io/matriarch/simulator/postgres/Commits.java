@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;

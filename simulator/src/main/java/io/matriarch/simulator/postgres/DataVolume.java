@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import java.util.ArrayList;
 import java.util.List;

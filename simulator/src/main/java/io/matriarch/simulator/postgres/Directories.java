@@ -1,9 +1,8 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;

@@ -1,22 +1,21 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -48,10 +47,18 @@ public final class ExternalPrimary {
     private boolean ready;
 
     /** It has no data until {@link #start}. */
-    public ExternalPrimary(VirtualTime time, RandomSource randomSource, Calibration calibration, Network network, Peers peers) {
+    public ExternalPrimary(
+            VirtualTime time, RandomSource randomSource, Calibration calibration, Network network, Peers peers) {
         this.time = time;
         postgres = new VirtualPostgres(
-                SELF, ADDRESS, time, randomSource, calibration, network, peers, new History(time, History.Precision.MOMENTS));
+                SELF,
+                ADDRESS,
+                time,
+                randomSource,
+                calibration,
+                network,
+                peers,
+                new History(time, History.Precision.MOMENTS));
         postgres.server().published = "";
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.simulator.postgres.VirtualServer.Phase;
 
 /** A fast shutdown: clients are disconnected, a checkpoint ends the WAL, and every standby receives all of it. */

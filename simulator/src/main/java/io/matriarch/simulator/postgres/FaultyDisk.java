@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.Objects;
@@ -16,7 +15,8 @@ record FaultyDisk(VirtualServer server) {
         if (data == null || data.flushed <= data.redo + 1 || data.faults.damagedAt != WalFaults.NOWHERE) {
             return;
         }
-        var replayed = server.phase() == VirtualServer.Phase.RUNNING && !server.isPrimary() ? server.replayed() : data.flushed;
+        var replayed =
+                server.phase() == VirtualServer.Phase.RUNNING && !server.isPrimary() ? server.replayed() : data.flushed;
         var at = replayed < data.flushed ? server.machine.random.nextLong(replayed, data.flushed) : recent(data);
         data.faults.damagedAt = at;
         if (at >= replayed) {

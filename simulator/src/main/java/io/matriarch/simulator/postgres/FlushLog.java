@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import java.util.Arrays;
 
 /** The recent flush positions with their times, for as long as a message to a standby can be in transit. */

@@ -1,10 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.protocol.report.HostProbe.Result;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.server.FallbackReports;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.PostgresReport.Upstream;
 import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.Timeline;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

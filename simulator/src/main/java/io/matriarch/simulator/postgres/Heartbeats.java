@@ -1,8 +1,7 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.Action;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.Action;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.state.WorkResult;
 import java.util.function.Consumer;
 

@@ -1,13 +1,12 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.postgres.WalRetainers;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -58,7 +57,9 @@ final class Lifecycle {
                 var origin = agent.disk.origin;
                 agent.disk.origin = null;
                 agent.disk.replaceBy(
-                        origin != null ? origin : DataFiles.initialized(DataFiles.newSystem(machine.random), machine.self));
+                        origin != null
+                                ? origin
+                                : DataFiles.initialized(DataFiles.newSystem(machine.random), machine.self));
                 machine.history.note(new TraceEvent.DataReplaced(machine.self, "initdb", false));
                 ended.accept(AgentSide.done());
             });

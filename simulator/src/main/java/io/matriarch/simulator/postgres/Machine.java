@@ -1,14 +1,13 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.ScheduledEvent;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.ScheduledEvent;
+import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.protocol.id.NodeAddress;

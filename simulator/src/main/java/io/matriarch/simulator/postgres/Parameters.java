@@ -1,11 +1,10 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.protocol.report.ParameterReport;
-import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.SitePair;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
+import io.matriarch.agent.postgres.TimelineCompatibility;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.site.PeerServer;
@@ -192,15 +191,19 @@ final class PeerQueries {
         var their = past(peer);
         var fit = TimelineCompatibility.of(our, their);
         var same = TimelineCompatibility.sameUpTo(fit, our).map(Lsn::value);
-        return same.isPresent() && !isSame(ours, peer.data(), same.get()) ? TimelineCompatibility.forked(our, their) : fit;
+        return same.isPresent() && !isSame(ours, peer.data(), same.get())
+                ? TimelineCompatibility.forked(our, their)
+                : fit;
     }
 
     static TimelineCompatibility.WalHistory past(DataFiles data) {
-        return new TimelineCompatibility.WalHistory(data.system, data.branch.history(), new Lsn(data.written), data.standby);
+        return new TimelineCompatibility.WalHistory(
+                data.system, data.branch.history(), new Lsn(data.written), data.standby);
     }
 
     static TimelineCompatibility.WalHistory past(VirtualServer peer) {
         var data = peer.data();
-        return new TimelineCompatibility.WalHistory(data.system, data.branch.history(), new Lsn(data.flushed), !peer.isPrimary());
+        return new TimelineCompatibility.WalHistory(
+                data.system, data.branch.history(), new Lsn(data.flushed), !peer.isPrimary());
     }
 }

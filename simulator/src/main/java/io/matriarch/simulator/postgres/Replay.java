@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 /** How far a standby has replayed its WAL: at once when it keeps up, at a bounded speed after a pause. */
 final class Replay {
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.simulator.postgres.VirtualServer.Phase;
 
 /** PostgreSQL's startup process: recovery after a start, and promotion. */

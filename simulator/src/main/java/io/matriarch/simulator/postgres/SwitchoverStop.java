@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.report.PostgresReport.ServerState;

@@ -1,10 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.protocol.value.Require;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.value.Require;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.agent.postgres.TimelineHistory;
 import io.matriarch.agent.postgres.TimelineHistory.Ancestor;
 import io.matriarch.protocol.id.InstanceId;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import java.util.Optional;
 import java.util.function.Consumer;
 

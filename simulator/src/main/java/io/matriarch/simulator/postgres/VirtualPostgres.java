@@ -1,25 +1,24 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.Action;
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.agent.state.Action;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.site.PeerServer;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
-import io.matriarch.simulator.network.Network;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +76,8 @@ public final class VirtualPostgres {
         copies = new CloneAndRewind(agent, peerQueries);
         healthCheck = new HealthCheck(agent);
         directories = new Directories(agent, other -> peers.at(other).orElseThrow().directories);
-        dispatcher = new WorkDispatcher(agent, peerQueries, lifecycle, copies, directories, randomSource.of("checkpoints " + self));
+        dispatcher = new WorkDispatcher(
+                agent, peerQueries, lifecycle, copies, directories, randomSource.of("checkpoints " + self));
         network.watch(server::flowChanged);
     }
 

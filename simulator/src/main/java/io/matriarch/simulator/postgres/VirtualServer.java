@@ -1,10 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.DiscardedWalParameter;
-import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.time.ScheduledEvent;
 import java.util.ArrayDeque;
@@ -213,8 +212,8 @@ final class VirtualServer {
     private void noteWritable() {
         var branch = data().branch.origin();
         var parent = branch.parent == null ? branch : branch.parent;
-        machine.history.note(
-                new TraceEvent.BecameWritable(machine.self, branch.timeline, parent.timeline, new Lsn(branch.forkedAt)));
+        machine.history.note(new TraceEvent.BecameWritable(
+                machine.self, branch.timeline, parent.timeline, new Lsn(branch.forkedAt)));
     }
 
     private void logSnapshot() {

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
+import io.matriarch.agent.postgres.DiscardRule;
+import io.matriarch.agent.postgres.DiscardedWalParameter;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
 import io.matriarch.agent.postgres.WalStorage;
-import io.matriarch.agent.postgres.DiscardRule;
-import io.matriarch.agent.postgres.DiscardedWalParameter;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.WalDamage;
-import io.matriarch.protocol.wal.DiscardableWal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -132,7 +131,8 @@ record WalChecks(AgentSide agent, PeerQueries questions) {
     }
 
     /** Queries all members at once, and completes at the first match, when all have answered, or at the timeout. */
-    private void anyMember(List<Upstream> members, long nanos, Predicate<VirtualServer> wanted, Consumer<Boolean> done) {
+    private void anyMember(
+            List<Upstream> members, long nanos, Predicate<VirtualServer> wanted, Consumer<Boolean> done) {
         var open = new ArrayList<>(members);
         var over = new AtomicBoolean();
         Consumer<Boolean> once = found -> {

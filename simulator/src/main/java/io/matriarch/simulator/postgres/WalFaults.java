@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 /** What the disk has done to the WAL of one data directory. Positions are in bytes. */
 final class WalFaults {
     static final long NOWHERE = Long.MAX_VALUE;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyName;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

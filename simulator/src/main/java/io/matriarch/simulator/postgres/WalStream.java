@@ -1,10 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import io.matriarch.protocol.id.Lsn;
-import io.matriarch.simulator.time.ScheduledEvent;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import io.matriarch.simulator.postgres.Slots.Slot;
+import io.matriarch.simulator.time.ScheduledEvent;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

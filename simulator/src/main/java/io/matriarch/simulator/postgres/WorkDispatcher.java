@@ -1,10 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.Lsn;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.postgres;
 
-
 import io.matriarch.protocol.id.Lsn;
 import java.util.ArrayList;
 import java.util.List;

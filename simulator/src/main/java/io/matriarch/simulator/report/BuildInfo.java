@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.etcd.runtime.ClassPath;
 import java.io.IOException;
 import java.util.Optional;

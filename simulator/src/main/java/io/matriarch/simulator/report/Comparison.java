@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.Arrays;

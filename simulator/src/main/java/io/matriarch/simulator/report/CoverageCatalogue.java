@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.protocol.event.ClusterEvent;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import java.util.ArrayList;
 import java.util.List;
 

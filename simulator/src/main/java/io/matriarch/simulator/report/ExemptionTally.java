@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.trial.TrialResult;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 /** The outages and losses after one kind of fault. */
 final class FaultTally {
 

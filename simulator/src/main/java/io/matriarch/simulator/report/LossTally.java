@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.sla.Loss;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.sla.Outage;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.invariant.Invariant;
 
 /** How a run ended, from best to worst; the worst of several is reported. The exit codes are a contract. */

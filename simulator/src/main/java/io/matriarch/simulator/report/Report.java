@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;

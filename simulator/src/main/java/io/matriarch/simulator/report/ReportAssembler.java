@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 /**
  * The options and the duration of a run.
  *

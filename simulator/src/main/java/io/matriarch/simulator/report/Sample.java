@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import java.util.Arrays;
 
 /** Keeps every value, at eight bytes each, so that quantiles are exact. */

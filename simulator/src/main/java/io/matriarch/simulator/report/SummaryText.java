@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.report.Report.Status;
 import io.matriarch.simulator.sla.Outages;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.matriarch.simulator.report;
 
-
-import io.matriarch.simulator.sla.Outages;
-import java.util.SortedMap;
 import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.invariant.Invariant;
@@ -10,6 +7,7 @@ import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.sla.Disruptions;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;
+import io.matriarch.simulator.sla.Outages;
 import io.matriarch.simulator.sla.UsualOutage;
 import io.matriarch.simulator.trial.TrialResult;
 import java.util.EnumMap;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -134,7 +133,8 @@ public final class Tally {
         result.outages().stream()
                 .flatMap(outage -> outage.excluded().stream())
                 .filter(reason -> !reason.equals(Exemption.ORCHESTRATOR_RETURNED.reason()))
-                .map(reason -> reason.startsWith(Outages.ONE_HOST_LOST) ? Outages.ONE_HOST_LOST + "an operation" : reason)
+                .map(reason ->
+                        reason.startsWith(Outages.ONE_HOST_LOST) ? Outages.ONE_HOST_LOST + "an operation" : reason)
                 .distinct()
                 .forEach(reason -> excludedTrials.merge(reason, 1L, Long::sum));
     }

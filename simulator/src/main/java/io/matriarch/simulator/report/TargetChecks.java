@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.SyncLayout;

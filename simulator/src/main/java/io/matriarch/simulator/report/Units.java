@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;

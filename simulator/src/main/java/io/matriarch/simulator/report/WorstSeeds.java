@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;

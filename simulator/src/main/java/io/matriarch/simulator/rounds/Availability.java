@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

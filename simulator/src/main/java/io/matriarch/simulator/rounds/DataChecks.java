@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.simulator.lab.Lab;
 import java.util.stream.Collectors;
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import java.util.function.Predicate;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.simulator.installation.RealTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.rounds;
 
-
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.RealTime;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.trial.Seeds;
 import java.io.IOException;
@@ -31,7 +30,8 @@ public final class OperationRounds {
     private @Nullable Testbed current;
 
     /** @param results gets the lines of each round as it ends */
-    public OperationRounds(LabNetwork net, Duration rto, RealTime time, Consumer<String> progress, Consumer<String> results) {
+    public OperationRounds(
+            LabNetwork net, Duration rto, RealTime time, Consumer<String> progress, Consumer<String> results) {
         this.net = net;
         this.settings = ClusterSettings.defaults().withRtoAndRpo(rto, 0);
         this.time = time;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.orchestrator.wire.ClusterBody;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.lab.LabHost;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.lab.LabHost;

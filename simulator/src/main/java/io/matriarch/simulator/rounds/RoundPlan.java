@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.simulator.time.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.simulator.report.Outcome;
 
 /** A check that failed, with its evidence. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.simulator.report.BuildInfo;
 import io.matriarch.simulator.report.Outcome;

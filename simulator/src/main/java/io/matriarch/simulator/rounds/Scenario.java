@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import java.util.List;
 
 /** The operations that rounds carry out, in the order of their seeds. Those that use up a lab's PostgreSQL version or backups follow those that need them. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.orchestrator.wire.ClusterBody;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.simulator.installation.InstallationFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.rounds;
 
-
+import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.InstallationFailure;
 import io.matriarch.simulator.installation.OrchestratorProcess;
 import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.installation.WorkDirectory;
-import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabHost;
 import io.matriarch.simulator.lab.LabNetwork;
@@ -41,7 +40,12 @@ final class Testbed implements AutoCloseable {
     }
 
     static Testbed build(
-            LabNetwork net, ClusterSettings settings, Software software, Scenario first, RealTime time, Consumer<String> progress)
+            LabNetwork net,
+            ClusterSettings settings,
+            Software software,
+            Scenario first,
+            RealTime time,
+            Consumer<String> progress)
             throws InterruptedException, IOException {
         // An upgrade looks for the new version beside the old one.
         var versions = new WorkDirectory(Files.createTempDirectory(Path.of("/tmp"), "matriarch-versions-"));

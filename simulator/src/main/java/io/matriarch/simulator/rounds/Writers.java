@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import io.matriarch.simulator.installation.RealTime;
 import java.sql.Connection;
 import java.sql.SQLException;

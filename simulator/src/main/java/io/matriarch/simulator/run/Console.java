@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

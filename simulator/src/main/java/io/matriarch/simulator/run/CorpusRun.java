@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History.Precision;
 import io.matriarch.simulator.invariant.Violation;

@@ -1,8 +1,7 @@
 package io.matriarch.simulator.run;
 
-
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.protocol.value.Require;
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Units;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.trial.TrialFailure;
 import java.io.PrintWriter;
 import java.io.StringWriter;

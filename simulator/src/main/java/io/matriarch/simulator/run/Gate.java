@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.Tally;

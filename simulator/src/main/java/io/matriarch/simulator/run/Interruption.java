@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,21 +1,20 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.core.observation.Timings;
-import io.matriarch.simulator.installation.Account;
-import io.matriarch.simulator.installation.InstallationFailure;
-import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.installation.Account;
+import io.matriarch.simulator.installation.InstallationFailure;
+import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.lab.Lab;
 import io.matriarch.simulator.lab.LabNetwork;
 import io.matriarch.simulator.live.Feasibility;
 import io.matriarch.simulator.live.LiveTrial;
 import io.matriarch.simulator.report.Comparison;
-import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.Report;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Units;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.live.LiveResult;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.mutant.MutantOutcome;
 import io.matriarch.simulator.mutant.MutantResult;

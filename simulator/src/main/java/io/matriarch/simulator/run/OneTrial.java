@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.StoredPlan;
@@ -8,8 +7,8 @@ import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.history.History.Precision;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
-import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Outcome;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.report.Units;

@@ -1,9 +1,8 @@
 package io.matriarch.simulator.run;
 
-
+import io.matriarch.simulator.html.ReportPage;
 import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.ReportJson;
-import io.matriarch.simulator.html.ReportPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

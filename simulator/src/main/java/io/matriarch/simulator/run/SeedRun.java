@@ -1,10 +1,9 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.history.History.Precision;
-import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Outcome;
 import io.matriarch.simulator.report.Report;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.trial.Seeds;

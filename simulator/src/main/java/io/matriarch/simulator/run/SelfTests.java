@@ -1,11 +1,10 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.simulator.determinism.DeterminismCheck;
 import io.matriarch.simulator.determinism.Mismatch;
 import io.matriarch.simulator.history.History.Precision;
-import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.Report;
+import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.SummaryText;
 import io.matriarch.simulator.report.Tally;
 import io.matriarch.simulator.trial.Seeds;
@@ -72,7 +71,8 @@ public final class SelfTests {
             if (!mismatches.isEmpty()) {
                 explain(check, mismatches.getFirst());
             }
-            return tell(ReportAssembler.ofDeterminism(facts, setup.settings(), new Tally(), comparison(seeds, mismatches)));
+            return tell(
+                    ReportAssembler.ofDeterminism(facts, setup.settings(), new Tally(), comparison(seeds, mismatches)));
         } catch (InterruptedException stopped) {
             progress.erase();
             console.warn("matriarch: stopped before all seeds were compared");

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.run;
 
-
 import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.determinism.OtherJvm;
 import io.matriarch.simulator.fault.StoredPlan;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import akka.actor.BootstrapSetup;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.InternalActorRef;
@@ -85,7 +84,8 @@ public final class AkkaRuntime implements AutoCloseable {
         happened = 0;
         var randomSource = new RandomSource(seed);
         ready.begin(randomSource.of("interleaving"));
-        threadRandom = Optional.of(SeededThreadRandom.begin(randomSource.of("akka").nextLong()));
+        threadRandom =
+                Optional.of(SeededThreadRandom.begin(randomSource.of("akka").nextLong()));
     }
 
     /** Sets the database for events and snapshots. */

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 /** Events repeat while almost no virtual time passes, so the trial would never end. */
 public final class EndlessException extends RuntimeException {
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 /** A thread other than the trial's took part, so the trial is not deterministic and its result is void. */
 public final class ForeignThreadException extends RuntimeException {
 

@@ -1,10 +1,9 @@
 package io.matriarch.simulator.runtime;
 
-
 import io.matriarch.persistence.serialization.EventManifests;
 import io.matriarch.persistence.serialization.JournalCodec;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import io.matriarch.protocol.event.ClusterEvent;
 
 /**

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;
 import io.matriarch.persistence.journal.PersistenceIds;

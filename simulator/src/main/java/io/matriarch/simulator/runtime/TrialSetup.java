@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import akka.actor.ActorRef;
 import akka.actor.setup.Setup;
 import java.util.Map;

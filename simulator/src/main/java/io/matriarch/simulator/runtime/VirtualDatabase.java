@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import akka.actor.ActorRef;
 import akka.persistence.PersistentRepr;
 import akka.persistence.SelectedSnapshot;
@@ -11,8 +10,8 @@ import io.matriarch.persistence.serialization.JournalCodec;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import java.sql.SQLException;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import akka.actor.ActorRef;
 import akka.dispatch.Futures;
 import akka.persistence.AtomicWrite;

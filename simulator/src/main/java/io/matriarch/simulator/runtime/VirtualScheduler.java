@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import akka.actor.AbstractScheduler;
 import akka.actor.Cancellable;
 import akka.event.LoggingAdapter;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.runtime;
 
-
 import akka.dispatch.Futures;
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;

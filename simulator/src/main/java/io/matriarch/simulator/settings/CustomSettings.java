@@ -1,6 +1,5 @@
 package io.matriarch.simulator.settings;
 
-
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.settings;
 
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;

@@ -1,18 +1,17 @@
 package io.matriarch.simulator.settings;
 
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
-import io.matriarch.orchestrator.config.ConfigError;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.text.SpellingSuggestion;
+import io.matriarch.orchestrator.config.ConfigError;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.trial.TrialSettings;
-import io.matriarch.core.text.SpellingSuggestion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +63,9 @@ final class SettingsReader {
                         key,
                         Math.max(0, value.origin().lineNumber()),
                         isGroup ? String.valueOf(value.unwrapped()) : "",
-                        isGroup ? "expected an object of settings" : "unknown setting" + SpellingSuggestion.question(key, KEYS)));
+                        isGroup
+                                ? "expected an object of settings"
+                                : "unknown setting" + SpellingSuggestion.question(key, KEYS)));
             }
         });
     }

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.settings;
 
-
 import io.matriarch.orchestrator.config.ConfigError;
 import java.util.List;
 

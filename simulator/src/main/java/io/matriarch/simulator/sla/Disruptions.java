@@ -1,6 +1,5 @@
 package io.matriarch.simulator.sla;
 
-
 /**
  * What Matriarch did to a cluster that was only slow, since it was built.
  *

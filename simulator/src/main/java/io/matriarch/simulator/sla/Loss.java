@@ -1,6 +1,5 @@
 package io.matriarch.simulator.sla;
 
-
 import java.util.Optional;
 
 /**

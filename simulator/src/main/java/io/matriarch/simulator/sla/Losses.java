@@ -1,14 +1,13 @@
 package io.matriarch.simulator.sla;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.simulator.history.TimelineTree;
+import io.matriarch.simulator.history.TimelineTree.Branch;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
 import io.matriarch.simulator.history.TraceEvent.WalDiscarded;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
-import io.matriarch.simulator.history.TimelineTree;
-import io.matriarch.simulator.history.TimelineTree.Branch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -224,7 +223,13 @@ public final class Losses {
     }
 
     private static void add(
-            List<LostWrites> gone, Promotion turn, Branch branch, Lsn forkedAt, Lsn end, long sent, Optional<String> window) {
+            List<LostWrites> gone,
+            Promotion turn,
+            Branch branch,
+            Lsn forkedAt,
+            Lsn end,
+            long sent,
+            Optional<String> window) {
         for (var i = 0; i < gone.size(); i++) {
             var same = gone.get(i);
             if (same.atNanos() == turn.atNanos()

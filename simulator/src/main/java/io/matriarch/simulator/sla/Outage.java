@@ -1,6 +1,5 @@
 package io.matriarch.simulator.sla;
 
-
 import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;

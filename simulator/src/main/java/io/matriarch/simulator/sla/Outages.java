@@ -1,27 +1,27 @@
 package io.matriarch.simulator.sla;
 
-
 import io.matriarch.agent.state.ServerWork;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
-import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
+import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.simulator.history.FaultLog;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.BecameWritable;
 import io.matriarch.simulator.history.TraceEvent.CommandGiven;
@@ -29,7 +29,6 @@ import io.matriarch.simulator.history.TraceEvent.EventPersisted;
 import io.matriarch.simulator.history.TraceEvent.KeyTaken;
 import io.matriarch.simulator.history.TraceEvent.WorkBegun;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
-import io.matriarch.simulator.history.FaultLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -115,7 +114,8 @@ public final class Outages {
         } else if (traceEvent instanceof TraceEvent.StandbysRecorded recorded) {
             commitsAlone = recorded.record().inForce().contains(StandbySet.NONE);
         } else if (traceEvent instanceof CommandGiven(ClusterCommand.Apply(var declared))) {
-            onDeclared(atNanos, declared.settings().databaseSettings().upstream().isPresent());
+            onDeclared(
+                    atNanos, declared.settings().databaseSettings().upstream().isPresent());
         } else if (traceEvent instanceof TraceEvent.Built) {
             built = true;
             marks.clear();

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.sla;
 
-
 /** The cases in which {@code pg_rto} does not apply to an outage. The gate has a budget for each. */
 public enum RtoExclusion {
     SEVERAL_FAULTS("several faults at once"),

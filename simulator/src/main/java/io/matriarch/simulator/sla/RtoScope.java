@@ -1,10 +1,9 @@
 package io.matriarch.simulator.sla;
 
-
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.InjectedFault;
 import io.matriarch.simulator.history.FaultLog;
+import io.matriarch.simulator.history.InjectedFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.sla;
 
-
 import io.matriarch.simulator.fault.FaultKind;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,19 +1,18 @@
 package io.matriarch.simulator.standin;
 
-
 import io.matriarch.core.observation.Timings;
+import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.catalog.DriftReport;
+import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.catalog.DriftReport;
-import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.report.HostProbe;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.leadership.StandbyName;
-import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,14 @@
 package io.matriarch.simulator.standin;
 
-
+import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.lease.EtcdLeaderLease;
 import io.matriarch.etcd.lease.LeaderLease;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.FromAgent;
+import io.matriarch.protocol.agent.ReportDeltas;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.agent.ReportDeltas;
-import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.member.AgentConfig;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

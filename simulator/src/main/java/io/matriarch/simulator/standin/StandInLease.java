@@ -1,18 +1,17 @@
 package io.matriarch.simulator.standin;
 
-
+import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.etcd.lease.LeaderLease;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Recording;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.core.observation.StoredStandbys;
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.Assignment.Quorum;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.member.AgentConfig;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,12 @@
 package io.matriarch.simulator.standin;
 
-
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
+import io.matriarch.protocol.catalog.CatalogOrder;
+import io.matriarch.protocol.catalog.CatalogReport;
+import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.id.SystemIdentifier;
+import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.DatabaseObjectsReport;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.PostgresReport;
@@ -11,11 +15,6 @@ import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import io.matriarch.protocol.report.PostgresReport.Upstream;
 import io.matriarch.protocol.report.ResourceHeadroom;
-import io.matriarch.protocol.id.Lsn;
-import io.matriarch.protocol.id.SystemIdentifier;
-import io.matriarch.protocol.id.Timeline;
-import io.matriarch.protocol.catalog.CatalogOrder;
-import io.matriarch.protocol.catalog.CatalogReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +26,10 @@ final class StandInServer {
     private static final SystemIdentifier SYSTEM = new SystemIdentifier("7000000000000000001");
     private static final int VERSION = 15;
     private static final long WAL_BYTES_PER_POLL = 300;
-    private static final Optional<ResourceHeadroom.Disk> DISK = Optional.of(new ResourceHeadroom.Disk(80L << 30, 100L << 30));
-    private static final ResourceHeadroom SUPPLIES = new ResourceHeadroom(Optional.of(90), DISK, DISK, Optional.empty());
+    private static final Optional<ResourceHeadroom.Disk> DISK =
+            Optional.of(new ResourceHeadroom.Disk(80L << 30, 100L << 30));
+    private static final ResourceHeadroom SUPPLIES =
+            new ResourceHeadroom(Optional.of(90), DISK, DISK, Optional.empty());
 
     private Optional<ServerRole> role = Optional.empty();
     private Timeline timeline = new Timeline(1);

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.time;
 
-
 /** A scheduled event whose time can be changed. */
 public interface MovableEvent extends ScheduledEvent {
 

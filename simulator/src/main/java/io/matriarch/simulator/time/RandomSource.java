@@ -1,6 +1,5 @@
 package io.matriarch.simulator.time;
 
-
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 

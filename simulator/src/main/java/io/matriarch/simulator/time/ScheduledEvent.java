@@ -1,6 +1,5 @@
 package io.matriarch.simulator.time;
 
-
 /** An event that is scheduled in virtual time. */
 public interface ScheduledEvent {
 

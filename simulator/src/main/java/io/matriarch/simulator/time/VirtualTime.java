@@ -1,6 +1,5 @@
 package io.matriarch.simulator.time;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

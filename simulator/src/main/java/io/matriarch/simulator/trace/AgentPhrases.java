@@ -1,16 +1,15 @@
 package io.matriarch.simulator.trace;
 
-
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.WalStorage;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.FailsafeRequest;
 import java.util.Locale;
 import java.util.Optional;
 

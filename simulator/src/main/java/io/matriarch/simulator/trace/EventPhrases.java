@@ -1,13 +1,12 @@
 package io.matriarch.simulator.trace;
 
-
+import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Seconds;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.sla.Loss;
 import io.matriarch.simulator.sla.Outage;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.util.Locale;
 

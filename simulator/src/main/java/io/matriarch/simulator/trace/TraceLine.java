@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trace;
 
-
 import java.util.List;
 import java.util.Locale;
 

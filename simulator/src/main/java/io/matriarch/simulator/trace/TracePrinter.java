@@ -1,21 +1,20 @@
 package io.matriarch.simulator.trace;
 
-
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.orchestrator.event.EventNarrator;
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.sla.Outage;
 import io.matriarch.simulator.trace.TraceLine.Mark;
 import io.matriarch.simulator.trial.TrialResult;
-import io.matriarch.orchestrator.event.EventNarrator;
-import io.matriarch.orchestrator.event.EventSentences;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -73,7 +72,10 @@ public final class TracePrinter implements History.Listener {
             case TraceEvent.WriteFailed write -> writes.missed(at, write.why());
             case TraceEvent.WriteUnknown write -> writes.missed(at, write.why());
             case TraceEvent.Routed(var leader) ->
-                say(at, WriteSummary.WHO, "find " + leader.map(InstanceId::value).orElse("no writable primary"));
+                say(
+                        at,
+                        WriteSummary.WHO,
+                        "find " + leader.map(InstanceId::value).orElse("no writable primary"));
             case TraceEvent.BecameWritable now -> say(at, now.instance(), EventPhrases.writable(now));
             case TraceEvent.CeasedToBeWritable(var who, var why) -> say(at, who, "stops accepting writes: " + why);
             case TraceEvent.ServerEnded(var who, var why) -> say(at, who, "PostgreSQL exited: " + why);
@@ -186,7 +188,9 @@ public final class TracePrinter implements History.Listener {
             story.lines.forEach(line -> all.add(line.at(site.value())));
         });
         result.outages().forEach(outage -> outage(all, outage));
-        result.losses().forEach(loss -> all.add(TraceLine.of(loss.atNanos(), Mark.OUTAGE, WriteSummary.WHO, EventPhrases.loss(loss))));
+        result.losses()
+                .forEach(loss ->
+                        all.add(TraceLine.of(loss.atNanos(), Mark.OUTAGE, WriteSummary.WHO, EventPhrases.loss(loss))));
         result.violations().forEach(violation -> all.add(violated(violation)));
         all.removeIf(line -> line.atNanos() > untilNanos);
         all.sort(Comparator.comparingLong(TraceLine::atNanos));
@@ -195,8 +199,11 @@ public final class TracePrinter implements History.Listener {
 
     private static void outage(List<TraceLine> into, Outage outage) {
         into.add(TraceLine.of(outage.beganNanos(), Mark.OUTAGE, WriteSummary.WHO, "the last write before an outage"));
-        into.add(
-                TraceLine.of(outage.beganNanos() + outage.total().toNanos(), Mark.OUTAGE, WriteSummary.WHO, EventPhrases.outage(outage)));
+        into.add(TraceLine.of(
+                outage.beganNanos() + outage.total().toNanos(),
+                Mark.OUTAGE,
+                WriteSummary.WHO,
+                EventPhrases.outage(outage)));
     }
 
     private static TraceLine violated(Violation violation) {

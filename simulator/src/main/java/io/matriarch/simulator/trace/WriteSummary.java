@@ -1,9 +1,8 @@
 package io.matriarch.simulator.trace;
 
-
+import io.matriarch.core.text.Amounts;
 import io.matriarch.simulator.sla.Outages;
 import io.matriarch.simulator.trace.TraceLine.Mark;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;

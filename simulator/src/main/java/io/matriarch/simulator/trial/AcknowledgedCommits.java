@@ -1,20 +1,19 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.agent.state.ServerWork;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRecovered;
 import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.simulator.history.TraceEvent;
@@ -263,7 +262,8 @@ final class AcknowledgedCommits {
         } else if (condemned.remove(id)) {
             commits.removeIf(this::hasVanished);
             // Another cluster may have them still.
-            commits.forEach(commit -> commit.mayBeMissing |= how.equals("deleted") && commit.site.nodes.containsKey(id));
+            commits.forEach(
+                    commit -> commit.mayBeMissing |= how.equals("deleted") && commit.site.nodes.containsKey(id));
         }
         changed(node, how);
     }

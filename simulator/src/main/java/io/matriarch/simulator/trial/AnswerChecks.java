@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.protocol.command.ClusterCommand;

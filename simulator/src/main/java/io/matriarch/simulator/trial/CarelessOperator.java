@@ -1,16 +1,15 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DatabaseSettings;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,24 +1,23 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.cluster.RunningOperations;
-import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
-import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.OperatorCommand;
-import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
+import io.matriarch.simulator.node.Node;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.EndlessException;
 import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.node.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.client.WriteTarget;
+import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.node.Node;
 import io.matriarch.simulator.postgres.FastPathClient;
 import io.matriarch.simulator.postgres.WriteAnswer;

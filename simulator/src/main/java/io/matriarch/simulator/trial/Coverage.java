@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
@@ -10,9 +9,9 @@ import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.Evidence;
-import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.check.Checkers;
+import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,8 +1,7 @@
 package io.matriarch.simulator.trial;
 
-
-import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.cluster.RunningOperations;
+import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.OperationStatus;
 import io.matriarch.core.observation.Observations;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.etcd.decider.DeciderKeys;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -14,8 +13,8 @@ import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
-import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
@@ -147,7 +146,8 @@ final class FaultInjector {
     private Runnable start(Fault fault, List<Node> targets) {
         return switch (fault) {
             case Fault.OnNodes onNodes ->
-                OverlappingFaults.all(targets.stream().map(node -> onNode(onNodes, node)).toList());
+                OverlappingFaults.all(
+                        targets.stream().map(node -> onNode(onNodes, node)).toList());
             case Fault.ClockStepped(var seconds) -> {
                 world.stepClocks(Math.round(seconds * 1e9));
                 yield FaultInjector::nothing;

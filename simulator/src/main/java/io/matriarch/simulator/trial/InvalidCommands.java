@@ -1,16 +1,15 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.decision.CommandAnswer;
+import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -55,7 +54,8 @@ final class InvalidCommands {
                 new InvalidCommand(
                         declaring(as(DeclaredRole.OFFLINE, leader), as(DeclaredRole.PRIMARY, standby)),
                         "contradicts-cluster"),
-                new InvalidCommand(apply(asStandby(operator.declared()), world.spec.instances()), "contradicts-cluster"));
+                new InvalidCommand(
+                        apply(asStandby(operator.declared()), world.spec.instances()), "contradicts-cluster"));
     }
 
     /** Any declaration can roll out pending parameters, which may change the primary. */
@@ -63,7 +63,8 @@ final class InvalidCommands {
         var before = operator.declared();
         return operator.accepted(apply(before.withSafeguard(Optional.of(true)), world.spec.instances()))
                 .or(operator::settles)
-                .or(() -> complaint(new InvalidCommand(new ClusterCommand.RemoveInstance(one(false), true), "data-guarded")))
+                .or(() -> complaint(
+                        new InvalidCommand(new ClusterCommand.RemoveInstance(one(false), true), "data-guarded")))
                 .or(() -> operator.accepted(apply(before, world.spec.instances())))
                 .or(operator::settles);
     }

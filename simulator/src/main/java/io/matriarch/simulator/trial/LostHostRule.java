@@ -1,20 +1,19 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
-import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
+import io.matriarch.protocol.handover.HandoverStep;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Exemption;
 import io.matriarch.simulator.sla.Outage;
 import java.time.Duration;

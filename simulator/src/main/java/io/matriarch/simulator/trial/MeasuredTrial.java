@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 /**
  * A trial's result and its processor time.
  *

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -32,7 +31,8 @@ final class MemberSpecs {
     private MemberSpecs() {}
 
     /** @param between draws the cascading and clone tags */
-    static List<InstanceSpec> of(ClusterName cluster, FaultPlan plan, RandomGenerator randomSource, RandomGenerator between) {
+    static List<InstanceSpec> of(
+            ClusterName cluster, FaultPlan plan, RandomGenerator randomSource, RandomGenerator between) {
         var leading = plan.nodes() - plan.offline();
         var preferred = plan.offline() > 0 && randomSource.nextBoolean() ? leading : 0;
         var relay = new InstanceId(cluster, 2);

@@ -1,23 +1,22 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.protocol.state.Lifecycle;
-import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
+import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.upgrade.MajorUpgrade;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.upgrade.UpgradeStep;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;

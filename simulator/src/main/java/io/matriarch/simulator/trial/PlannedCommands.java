@@ -1,19 +1,18 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.job.DrillHistory;
-import io.matriarch.protocol.state.Lifecycle;
+import io.matriarch.protocol.backup.BackupType;
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.SideJob;
-import io.matriarch.protocol.backup.BackupType;
-import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.rollout.Maintenance;
-import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.rollout.RestartScope;
-import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.rollout.Schedule;
+import io.matriarch.protocol.spec.ClusterSpec;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.simulator.fault.OperatorCommand;
@@ -92,8 +91,7 @@ record PlannedCommands(World world) {
                         .orElse(new OperationId("op-0")));
             case UNSUPPORTED -> new ClusterCommand.Unsupported("edit-config", "change the inventory instead");
             case UPGRADE -> upgrade(false, false);
-            case UPGRADE_DRY_RUN ->
-                upgrade(false, true);
+            case UPGRADE_DRY_RUN -> upgrade(false, true);
             case UPGRADE_NO_FALLBACK -> upgrade(true, false);
             case CONFIRM -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
             case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());

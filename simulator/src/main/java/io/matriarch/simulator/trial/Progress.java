@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 /**
  * How far a run has come.
  *
@@ -10,5 +9,4 @@ package io.matriarch.simulator.trial;
  * @param elapsedNanos since the run began, by the clock on the wall
  * @param processorNanos of all trials done
  */
-public record Progress(long done, long total, long violated, long elapsedNanos, long processorNanos) {
-}
+public record Progress(long done, long total, long violated, long elapsedNanos, long processorNanos) {}

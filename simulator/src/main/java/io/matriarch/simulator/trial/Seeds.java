@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.value.Require;
 import java.util.regex.Pattern;
 

@@ -1,13 +1,12 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.JournalRow;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.site.SiteSwitch.Phase;

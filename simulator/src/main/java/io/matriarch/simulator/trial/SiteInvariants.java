@@ -1,17 +1,16 @@
 package io.matriarch.simulator.trial;
 
-
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.Violation;
-import io.matriarch.simulator.runtime.EndlessException;
 import io.matriarch.simulator.node.Node;
 import io.matriarch.simulator.postgres.VirtualPostgres;
+import io.matriarch.simulator.runtime.EndlessException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

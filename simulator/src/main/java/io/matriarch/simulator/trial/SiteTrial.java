@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.site.SiteRequest;

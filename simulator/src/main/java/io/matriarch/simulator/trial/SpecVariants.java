@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;

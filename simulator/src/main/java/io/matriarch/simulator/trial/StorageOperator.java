@@ -1,10 +1,9 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.agent.rules.AgentState;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.simulator.node.Node;
 import java.time.Duration;

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.trial;
 
-
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
@@ -16,8 +15,8 @@ import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.StandbysRecorded;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
-import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.node.Node;
+import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -181,9 +180,8 @@ final class TeardownScenario {
                 world.spec.name(),
                 operator.declared(),
                 world.spec.instances().stream()
-                        .map(spec -> spec.id().equals(standby.instance())
-                                ? SpecVariants.preferredByReaders(spec)
-                                : spec)
+                        .map(spec ->
+                                spec.id().equals(standby.instance()) ? SpecVariants.preferredByReaders(spec) : spec)
                         .toList())));
         return operator.accepted(restart)
                 .or(() -> operator.accepted(declaration))
@@ -281,8 +279,7 @@ final class TeardownScenario {
 
     private Optional<String> addStandbyAgain(Node standby) {
         var id = standby.instance();
-        var next =
-                withData ? SpecVariants.onlyReading(specOf(standby)) : SpecVariants.delayed(specOf(standby));
+        var next = withData ? SpecVariants.onlyReading(specOf(standby)) : SpecVariants.delayed(specOf(standby));
         return operator.accepted(new ClusterCommand.AddInstance(next))
                 .or(() -> operator.within(COPY, "%s streams again".formatted(id), world::isHealthy))
                 .or(() -> operator.within(
@@ -290,7 +287,9 @@ final class TeardownScenario {
                         "all agents know %s".formatted(next),
                         () -> world.all().stream()
                                 .allMatch(node -> knows(
-                                        node, Member.of(next).withIncarnation(world.state().incarnation(id))))))
+                                        node,
+                                        Member.of(next)
+                                                .withIncarnation(world.state().incarnation(id))))))
                 .or(() -> operator.refused(new ClusterCommand.Switchover(Optional.of(id))))
                 .or(() -> world.nodes.size() > 2 ? isDoneWithout(standby) : Optional.empty());
     }

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 /** An internal error of the simulator kept a trial from finishing. */
 public final class TrialFailure extends RuntimeException {
 

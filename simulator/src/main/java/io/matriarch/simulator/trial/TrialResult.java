@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.sla.Disruptions;

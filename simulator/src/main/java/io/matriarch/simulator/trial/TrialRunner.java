@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.History;
 

@@ -1,15 +1,14 @@
 package io.matriarch.simulator.trial;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Require;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.fault.SyncLayout;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.history.Bounds;
 import java.time.Duration;
 import java.util.Comparator;
@@ -145,7 +144,11 @@ public record TrialSettings(
     /** The plan that {@code profile} draws for a seed. */
     public FaultPlan draw(Profile profile, long seed) {
         var faultWindow = faultWindow();
-        return draw(profile, seed, mostNodes, faultWindow.compareTo(PlannedFault.LATEST) < 0 ? faultWindow : PlannedFault.LATEST);
+        return draw(
+                profile,
+                seed,
+                mostNodes,
+                faultWindow.compareTo(PlannedFault.LATEST) < 0 ? faultWindow : PlannedFault.LATEST);
     }
 
     /** The same with that limit on the instances, and that time for faults. */

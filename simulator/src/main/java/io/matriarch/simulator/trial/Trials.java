@@ -1,8 +1,7 @@
 package io.matriarch.simulator.trial;
 
-
-import io.matriarch.protocol.value.Require;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.protocol.value.Require;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.history.History;
 import java.util.ArrayList;
@@ -85,8 +84,10 @@ public final class Trials {
         var ahead = new Semaphore(AHEAD + jobs);
         var threads = new ArrayList<Thread>();
         for (var number = 1; number <= Math.min(jobs, seeds.count()); number++) {
-            threads.add(
-                    Thread.ofPlatform().daemon().name("trials-" + number).start(() -> work(seeds, next, ahead, results)));
+            threads.add(Thread.ofPlatform()
+                    .daemon()
+                    .name("trials-" + number)
+                    .start(() -> work(seeds, next, ahead, results)));
         }
         try {
             return handOver(seeds, enough, listener, results, ahead);

@@ -1,32 +1,31 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.cluster.RunningOperations;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
-import io.matriarch.protocol.state.SitePair;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.SitePair;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.OperatorCommand;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.check.Checkers;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.sla.Loss;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.node.Node;
 import io.matriarch.simulator.postgres.VirtualPostgres;
+import io.matriarch.simulator.runtime.AkkaRuntime;
+import io.matriarch.simulator.sla.Loss;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +58,8 @@ final class TwoSites {
         this.history = history;
         time = runtime.time();
         random = randomSource.of("sites");
-        network = new Network(time, randomSource.of("network"), settings.calibration().network());
+        network = new Network(
+                time, randomSource.of("network"), settings.calibration().network());
         delay = Duration.ofMillis(random.nextInt(1, MOST_DELAY_MILLIS + 1));
         var plain = plan.sync().declaredIn(settings.cluster());
         var declared = plan.hasCarelessOperator() ? World.withBackups(plan, plain) : plain;
@@ -199,7 +199,8 @@ final class TwoSites {
 
     /** Until the result is run. */
     Runnable partition() {
-        return OverlappingFaults.all(List.of(cutHosts(), toggle("partition between the orchestrators", on -> partitioned = on)));
+        return OverlappingFaults.all(
+                List.of(cutHosts(), toggle("partition between the orchestrators", on -> partitioned = on)));
     }
 
     /** The couriers still get through. */

@@ -1,41 +1,40 @@
 package io.matriarch.simulator.trial;
 
-
-import io.matriarch.orchestrator.cluster.ClusterDependencies;
 import io.matriarch.etcd.lease.EpochRecord;
-import io.matriarch.protocol.state.ClusterState;
+import io.matriarch.orchestrator.cluster.ClusterDependencies;
+import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DatabaseSettings;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.fault.FaultPlan;
-import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
-import io.matriarch.simulator.network.Network;
-import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.client.Clients;
 import io.matriarch.simulator.client.WriteTarget;
 import io.matriarch.simulator.etcd.VirtualCaller;
 import io.matriarch.simulator.etcd.VirtualEtcd;
+import io.matriarch.simulator.fault.FaultPlan;
+import io.matriarch.simulator.history.Bounds;
+import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.network.Network;
+import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.node.IssuedConfigs;
-import io.matriarch.simulator.node.VirtualHandover;
-import io.matriarch.simulator.node.VirtualPatroni;
 import io.matriarch.simulator.node.Node;
 import io.matriarch.simulator.node.VirtualConnector;
+import io.matriarch.simulator.node.VirtualHandover;
+import io.matriarch.simulator.node.VirtualPatroni;
 import io.matriarch.simulator.orchestrator.Orchestrators;
 import io.matriarch.simulator.postgres.ExternalPrimary;
 import io.matriarch.simulator.postgres.Peers;
 import io.matriarch.simulator.postgres.VirtualPostgres;
+import io.matriarch.simulator.runtime.AkkaRuntime;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -128,7 +127,14 @@ final class World {
         bounds = settings.bounds();
         for (var instance : spec.instances()) {
             var postgres = new VirtualPostgres(
-                    instance.id(), instance.address(), time, randomSource, calibration, network, this::postgresAt, history);
+                    instance.id(),
+                    instance.address(),
+                    time,
+                    randomSource,
+                    calibration,
+                    network,
+                    this::postgresAt,
+                    history);
             var node = new Node(
                     instance.id(),
                     instance.address(),
@@ -178,7 +184,8 @@ final class World {
     }
 
     private ClusterSettings declared(ClusterSettings settings) {
-        return externalPrimary.map(server -> settings.withInterior(settings.databaseSettings().from(server.spec())))
+        return externalPrimary
+                .map(server -> settings.withInterior(settings.databaseSettings().from(server.spec())))
                 .orElse(settings);
     }
 
@@ -235,7 +242,8 @@ final class World {
     private Optional<VirtualPostgres> postgresAt(NodeAddress address) {
         return nodeAt(address)
                 .map(Node::postgres)
-                .or(() -> externalPrimary.map(ExternalPrimary::postgres)
+                .or(() -> externalPrimary
+                        .map(ExternalPrimary::postgres)
                         .filter(server -> server.address().equals(address)))
                 .or(() -> elsewhere.at(address));
     }
@@ -286,8 +294,8 @@ final class World {
     }
 
     List<NetworkHost> allPlaces() {
-        var places =
-                new ArrayList<NetworkHost>(nodes.values().stream().map(Node::place).toList());
+        var places = new ArrayList<NetworkHost>(
+                nodes.values().stream().map(Node::place).toList());
         places.addAll(etcdPlaces());
         places.addAll(orchestratorPlaces());
         places.add(NetworkHost.CLIENTS);
@@ -332,7 +340,8 @@ final class World {
         return leader.isPresent()
                 && leader.get()
                         .postgres()
-                        .isStreamingFrom(externalPrimary.orElseThrow().postgres().self())
+                        .isStreamingFrom(
+                                externalPrimary.orElseThrow().postgres().self())
                 && isFollowed(leader.get());
     }
 
@@ -397,8 +406,9 @@ final class World {
                 history.note(new TraceEvent.CopyActed(id));
             }
         });
-        var postgres =
-                new VirtualPostgres(id, original.address(), time, randomSource, calibration, network, this::postgresAt, own);
-        return new Node(id, original.address(), time, randomSource, calibration, network, postgres, etcd, this::nodeAt, own);
+        var postgres = new VirtualPostgres(
+                id, original.address(), time, randomSource, calibration, network, this::postgresAt, own);
+        return new Node(
+                id, original.address(), time, randomSource, calibration, network, postgres, etcd, this::nodeAt, own);
     }
 }

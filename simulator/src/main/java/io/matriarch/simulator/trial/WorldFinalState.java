@@ -1,14 +1,13 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.invariant.FinalState;
-import io.matriarch.simulator.runtime.JournalRow;
 import io.matriarch.simulator.runtime.JournalRoundTrip;
+import io.matriarch.simulator.runtime.JournalRow;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +25,9 @@ record WorldFinalState(World world, Optional<ClusterView> view, boolean rereads)
 
     @Override
     public Optional<String> codecMismatch() {
-        return rereads ? JournalRoundTrip.difference(ClusterState.unknown(world.spec.name()), journal()) : Optional.empty();
+        return rereads
+                ? JournalRoundTrip.difference(ClusterState.unknown(world.spec.name()), journal())
+                : Optional.empty();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.calibration;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -30,7 +29,8 @@ class DelayTest {
 
     @Test
     void aDelayThatAlwaysIsTheSameIsPossible() {
-        assertThat(Delay.ofMillis(3, 3).drawNanos(new RandomSource(1).of("test"))).isEqualTo(3_000_000);
+        assertThat(Delay.ofMillis(3, 3).drawNanos(new RandomSource(1).of("test")))
+                .isEqualTo(3_000_000);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.calibration;
 
-
 /** Timings for tests, which do not change when the shipped ones are measured again. */
 public final class GuessedCalibration {
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.client;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.ClusterName;
@@ -9,15 +8,15 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.calibration.Delay;
 import io.matriarch.simulator.fault.Workload;
+import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.TraceEvent.WriteAcknowledged;
 import io.matriarch.simulator.history.TraceEvent.WriteFailed;
 import io.matriarch.simulator.history.TraceEvent.WriteUnknown;
-import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

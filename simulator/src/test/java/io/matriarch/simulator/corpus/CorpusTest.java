@@ -1,6 +1,5 @@
 package io.matriarch.simulator.corpus;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Calibration;
@@ -10,11 +9,7 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class CorpusTest {

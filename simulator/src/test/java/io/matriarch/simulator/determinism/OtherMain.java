@@ -1,10 +1,9 @@
 package io.matriarch.simulator.determinism;
 
-
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.trial.Seeds;
 import io.matriarch.simulator.trial.TrialResult;
@@ -30,7 +29,8 @@ final class OtherMain {
         var whim = arguments[0];
         switch (arguments[1]) {
             case "digests" -> DigestOutput.digests(trials(whim), Seeds.parse(arguments[2]), out);
-            case "happenings" -> DigestOutput.happenings(runner(whim), SETTINGS, PLAN, Long.parseLong(arguments[2]), out);
+            case "happenings" ->
+                DigestOutput.happenings(runner(whim), SETTINGS, PLAN, Long.parseLong(arguments[2]), out);
             default -> throw new IllegalArgumentException("neither digests nor happenings");
         }
     }

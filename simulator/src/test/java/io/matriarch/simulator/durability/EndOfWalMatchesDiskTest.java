@@ -1,14 +1,13 @@
 package io.matriarch.simulator.durability;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

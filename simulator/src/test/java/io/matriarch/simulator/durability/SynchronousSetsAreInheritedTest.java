@@ -1,18 +1,17 @@
 package io.matriarch.simulator.durability;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,26 +1,25 @@
 package io.matriarch.simulator.etcd;
 
-
 import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.state.LeaseCall;
+import io.matriarch.core.observation.LeaderWatch;
+import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.Claim;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Release;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.core.observation.LeaderWatch;
-import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.GuessedCalibration;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,8 @@ final class EtcdWorld {
         var randomSource = new RandomSource(seed);
         var history = new History(time, History.Precision.WORDS);
         history.listen((_, traceEvent) -> happened.add(traceEvent));
-        network = new Network(time, randomSource.of("network"), GuessedCalibration.guessed().network());
+        network = new Network(
+                time, randomSource.of("network"), GuessedCalibration.guessed().network());
         etcd = new VirtualEtcd(time, randomSource, GuessedCalibration.guessed(), network, history);
         first = etcd.lease(FIRST_PLACE, FIRST, "/pg/");
         second = etcd.lease(NetworkHost.of(SECOND), SECOND, "/pg/");

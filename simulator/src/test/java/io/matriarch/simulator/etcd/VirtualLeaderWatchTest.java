@@ -1,6 +1,5 @@
 package io.matriarch.simulator.etcd;
 
-
 import static io.matriarch.simulator.etcd.EtcdWorld.ORCHESTRATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,19 +1,18 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
-import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +88,8 @@ class BriefDisconnectsAreToleratedTest {
 
     @Test
     void noticesAStandbyThatHadNoTimeToComeToANewLeader() {
-        var story = HistoryBuilder.ofAWholeCluster().at(30).failsOver(A, B, 2, 100).at(30.5);
+        var story =
+                HistoryBuilder.ofAWholeCluster().at(30).failsOver(A, B, 2, 100).at(30.5);
         story.persists(new InstanceLost(C, "PostgreSQL runs and does not stream from the leader", story.now()))
                 .violates(RULE, "pg-test-3 is recorded as unavailable although pg-test-2 has only just become leader");
     }
@@ -114,7 +114,9 @@ class BriefDisconnectsAreToleratedTest {
 
     /** The leader has said that B streams. */
     private static HistoryBuilder joins(InstanceId standby) {
-        var story = HistoryBuilder.ofAWholeCluster().hearsPrimaryServing(A, 1, B).at(12);
-        return story.persists(new InstanceJoined(standby, new Timeline(1), "streams from the leader", Optional.empty(), Optional.empty(), story.now()));
+        var story =
+                HistoryBuilder.ofAWholeCluster().hearsPrimaryServing(A, 1, B).at(12);
+        return story.persists(new InstanceJoined(
+                standby, new Timeline(1), "streams from the leader", Optional.empty(), Optional.empty(), story.now()));
     }
 }

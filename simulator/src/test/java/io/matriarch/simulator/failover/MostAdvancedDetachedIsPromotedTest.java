@@ -1,18 +1,14 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.protocol.agent.LoggedDecision;
-import io.matriarch.protocol.leadership.LogPosition;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -21,9 +17,12 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.LogPosition;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -57,7 +56,8 @@ class MostAdvancedDetachedIsPromotedTest {
     private static HistoryBuilder besideAJournalLedByB() {
         var other = HistoryBuilder.ofAWholeCluster().failsOver(A, B, 2, 50);
         var story = revoked(BOTH).pledges(B, 2).pledges(C, 2);
-        var decided = new InstanceJoined(C, new Timeline(1), "streaming", Optional.empty(), Optional.empty(), story.now());
+        var decided =
+                new InstanceJoined(C, new Timeline(1), "streaming", Optional.empty(), Optional.empty(), story.now());
         return story.happens(new TraceEvent.JournalReplaced(story.journal().size(), other.state()))
                 .happens(new TraceEvent.AgentDecided(
                         1, new LoggedDecision(C, story.now(), Optional.empty(), List.of(decided))))
@@ -197,7 +197,10 @@ class MostAdvancedDetachedIsPromotedTest {
 
     private static Evidence.Pledged pledged(InstanceId standby, int epoch, long received) {
         return new Evidence.Pledged(
-                standby, new Epoch(epoch), new Lsn(received), HistoryBuilder.begin().now());
+                standby,
+                new Epoch(epoch),
+                new Lsn(received),
+                HistoryBuilder.begin().now());
     }
 
     /** On what all of them have told. */

@@ -1,23 +1,22 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -89,7 +88,9 @@ class NoFailoverWithoutAFaultTest {
     }
 
     private static HistoryBuilder restarted() {
-        return HistoryBuilder.ofAWholeCluster().at(12).happens(new TraceEvent.CommandGiven(new ClusterCommand.Restart(A)));
+        return HistoryBuilder.ofAWholeCluster()
+                .at(12)
+                .happens(new TraceEvent.CommandGiven(new ClusterCommand.Restart(A)));
     }
 
     @Test
@@ -108,7 +109,8 @@ class NoFailoverWithoutAFaultTest {
     }
 
     private static HistoryBuilder deserted(Fault fault) {
-        var story = HistoryBuilder.inQuorumMode().begins(fault, B).begins(fault, C).at(12);
+        var story =
+                HistoryBuilder.inQuorumMode().begins(fault, B).begins(fault, C).at(12);
         return story.persists(new RevocationStarted(
                         story.operation(),
                         new Epoch(2),

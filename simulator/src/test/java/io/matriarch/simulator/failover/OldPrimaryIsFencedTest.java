@@ -1,26 +1,25 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 import static io.matriarch.simulator.invariant.HistoryBuilder.ORCHESTRATOR;
 
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -179,7 +178,8 @@ class OldPrimaryIsFencedTest {
 
     @Test
     void noticesALeaderThatHasCrashedAndCountsAsHavingHandedOver() {
-        handsOver(HistoryBuilder.ofAWholeCluster().switchesOver(2, A, B).ceases(A)).violates(RULE, "may accept writes again");
+        handsOver(HistoryBuilder.ofAWholeCluster().switchesOver(2, A, B).ceases(A))
+                .violates(RULE, "may accept writes again");
     }
 
     @Test
@@ -190,13 +190,19 @@ class OldPrimaryIsFencedTest {
 
     @Test
     void takesALeaderThatHasPromisedAndStoppedForOneThatHasHandedOver() {
-        handsOver(HistoryBuilder.ofAWholeCluster().switchesOver(2, A, B).pledges(A, 2).ceases(A))
+        handsOver(HistoryBuilder.ofAWholeCluster()
+                        .switchesOver(2, A, B)
+                        .pledges(A, 2)
+                        .ceases(A))
                 .keeps(RULE);
     }
 
     @Test
     void aStoppedPrimaryNeedsTheEpochOfTheLatestSwitchover() {
-        var story = HistoryBuilder.ofAWholeCluster().switchesOver(2, A, B).pledges(A, 2).switchesOver(3, A, C);
+        var story = HistoryBuilder.ofAWholeCluster()
+                .switchesOver(2, A, B)
+                .pledges(A, 2)
+                .switchesOver(3, A, C);
         handsOver(story.ceases(A)).violates(RULE, "may accept writes again");
     }
 

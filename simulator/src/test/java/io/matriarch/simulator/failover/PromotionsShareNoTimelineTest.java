@@ -1,6 +1,5 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
@@ -9,8 +8,8 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

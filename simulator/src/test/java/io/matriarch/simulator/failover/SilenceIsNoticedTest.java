@@ -1,6 +1,5 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
@@ -9,8 +8,8 @@ import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

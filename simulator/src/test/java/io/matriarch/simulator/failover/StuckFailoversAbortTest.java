@@ -1,16 +1,15 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import org.junit.jupiter.api.Test;
 
 class StuckFailoversAbortTest {
@@ -74,7 +73,11 @@ class StuckFailoversAbortTest {
 
     /** It holds the leader key. */
     private static HistoryBuilder crashed() {
-        return HistoryBuilder.ofAWholeCluster().at(20).suspects(A).decides(2, A, B).at(21);
+        return HistoryBuilder.ofAWholeCluster()
+                .at(20)
+                .suspects(A)
+                .decides(2, A, B)
+                .at(21);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.failover;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
@@ -18,8 +17,8 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -222,7 +221,8 @@ class TheBestIsPromotedTest {
                         2,
                         A,
                         C,
-                        new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
+                        new Evidence.OrderedByOperator(
+                                true, HistoryBuilder.begin().now()))
                 .keeps(RULE);
     }
 
@@ -252,7 +252,8 @@ class TheBestIsPromotedTest {
                         2,
                         A,
                         B,
-                        new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
+                        new Evidence.OrderedByOperator(
+                                true, HistoryBuilder.begin().now()))
                 .violates(RULE, "the operator requested pg-test-3");
     }
 
@@ -266,7 +267,9 @@ class TheBestIsPromotedTest {
                         A,
                         B,
                         new Evidence.PostgresStopped(
-                                A, Optional.of(new Lsn(150)), HistoryBuilder.begin().now()))
+                                A,
+                                Optional.of(new Lsn(150)),
+                                HistoryBuilder.begin().now()))
                 .violates(RULE, "the primary had reported WAL up to 0/96");
     }
 
@@ -371,8 +374,10 @@ class TheBestIsPromotedTest {
     void onlyThePrimarysOwnOlderCopyExcusesWalThatItsSuccessorLacks() {
         var copy = new Fault.OlderCopy(Target.LEADER);
         lacksWalOf(A, 2, HistoryBuilder.ofAWholeCluster().begins(copy, A)).keeps(RULE);
-        lacksWalOf(A, 2, HistoryBuilder.ofAWholeCluster().begins(copy, C)).violates(RULE, "had reported WAL up to 0/96");
-        var beforeItLed = HistoryBuilder.ofAWholeCluster().begins(copy, C).ends().at(12).failsOver(A, C, 2, 100);
+        lacksWalOf(A, 2, HistoryBuilder.ofAWholeCluster().begins(copy, C))
+                .violates(RULE, "had reported WAL up to 0/96");
+        var beforeItLed =
+                HistoryBuilder.ofAWholeCluster().begins(copy, C).ends().at(12).failsOver(A, C, 2, 100);
         lacksWalOf(C, 3, beforeItLed).violates(RULE, "had reported WAL up to 0/96");
     }
 

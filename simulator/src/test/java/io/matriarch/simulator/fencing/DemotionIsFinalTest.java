@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
@@ -8,8 +7,8 @@ import io.matriarch.agent.state.ServerWork;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import org.junit.jupiter.api.Test;
 
 class DemotionIsFinalTest {

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
@@ -9,8 +8,8 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,10 @@ class KeyBeforePromotionTest {
 
     @Test
     void noticesAPromotionWithoutTheKey() {
-        HistoryBuilder.ofAWholeCluster().pledges(B, 2).works(B, 2, PROMOTE).violates(RULE, "held by pg-test-1 for epoch 1");
+        HistoryBuilder.ofAWholeCluster()
+                .pledges(B, 2)
+                .works(B, 2, PROMOTE)
+                .violates(RULE, "held by pg-test-1 for epoch 1");
     }
 
     @Test

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import org.junit.jupiter.api.Test;
 
 class KillsHaveCausesTest {

@@ -1,13 +1,12 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import org.junit.jupiter.api.Test;
 
 class LeaseAndEpochMoveForwardTest {
@@ -47,7 +46,10 @@ class LeaseAndEpochMoveForwardTest {
 
     @Test
     void noticesTwoChangesInOneEpoch() {
-        HistoryBuilder.ofAWholeCluster().decides(2, A, B).decides(2, A, HistoryBuilder.C).violates(RULE, "the journal is at epoch 2");
+        HistoryBuilder.ofAWholeCluster()
+                .decides(2, A, B)
+                .decides(2, A, HistoryBuilder.C)
+                .violates(RULE, "the journal is at epoch 2");
     }
 
     @Test

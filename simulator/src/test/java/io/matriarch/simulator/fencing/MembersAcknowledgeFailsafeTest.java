@@ -1,17 +1,16 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

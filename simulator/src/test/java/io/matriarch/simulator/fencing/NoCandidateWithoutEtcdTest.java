@@ -1,15 +1,14 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,20 +1,19 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
-import io.matriarch.protocol.report.AgentReport.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport.Outcome;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +92,9 @@ class NoStaleCommandTakesEffectTest {
         var outcome = new Outcome(new OperationId("op-9"), Optional.empty());
         HistoryBuilder.ofAWholeCluster()
                 .happens(new TraceEvent.PledgeSaved(
-                        B, new PersistedState(new Epoch(1), Optional.empty(), Optional.empty(), List.of(outcome, outcome))))
+                        B,
+                        new PersistedState(
+                                new Epoch(1), Optional.empty(), Optional.empty(), List.of(outcome, outcome))))
                 .violates(RULE, "pg-test-2 performed op-9 twice");
     }
 }

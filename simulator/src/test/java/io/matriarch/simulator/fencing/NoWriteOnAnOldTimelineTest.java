@@ -1,6 +1,5 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
@@ -13,8 +12,8 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import org.junit.jupiter.api.Test;
 
 class NoWriteOnAnOldTimelineTest {
@@ -43,9 +42,11 @@ class NoWriteOnAnOldTimelineTest {
 
     @Test
     void numbersBeginAnewWhereAnOperatorForcesOneThatWasLeftBehind() {
-        leftBehindLeads(new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
+        leftBehindLeads(new Evidence.OrderedByOperator(
+                        true, HistoryBuilder.begin().now()))
                 .keeps(RULE);
-        leftBehindLeads(new Evidence.OrderedByOperator(false, HistoryBuilder.begin().now()))
+        leftBehindLeads(new Evidence.OrderedByOperator(
+                        false, HistoryBuilder.begin().now()))
                 .violates(RULE, "on timeline 2 after a write on timeline 3");
     }
 

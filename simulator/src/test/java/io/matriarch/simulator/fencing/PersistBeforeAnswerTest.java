@@ -1,18 +1,17 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,10 @@ class PersistBeforeAnswerTest {
 
     @Test
     void noticesAKeyThatRunsAheadOfTheDisk() {
-        HistoryBuilder.ofAWholeCluster().losesKey(A).takesKey(B, 2).violates(RULE, "acquires the leader key for epoch 2");
+        HistoryBuilder.ofAWholeCluster()
+                .losesKey(A)
+                .takesKey(B, 2)
+                .violates(RULE, "acquires the leader key for epoch 2");
     }
 
     @Test
@@ -55,10 +57,14 @@ class PersistBeforeAnswerTest {
         var binds = Duration.ofSeconds(12);
         var appeal = new FailsafeRequest(A, new Epoch(1), 7, 0, Duration.ofSeconds(8), binds, false);
         var promises = new TraceEvent.AppealTold(B, appeal);
-        HistoryBuilder.ofAWholeCluster().happens(promises).violates(RULE, "acknowledges the failsafe request of pg-test-1");
+        HistoryBuilder.ofAWholeCluster()
+                .happens(promises)
+                .violates(RULE, "acknowledges the failsafe request of pg-test-1");
         HistoryBuilder.ofAWholeCluster()
                 .happens(new TraceEvent.PledgeSaved(
-                        B, new PersistedState(new Epoch(1), Optional.empty(), Optional.empty(), List.of(), Optional.of(binds))))
+                        B,
+                        new PersistedState(
+                                new Epoch(1), Optional.empty(), Optional.empty(), List.of(), Optional.of(binds))))
                 .happens(promises)
                 .keeps(RULE);
     }

@@ -1,17 +1,16 @@
 package io.matriarch.simulator.fencing;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,10 @@ class WritableOnlyUntilDeadlineTest {
 
     @Test
     void noticesAServerThatOutlivesItsLease() {
-        HistoryBuilder.ofAWholeCluster().at(20).losesKey(A).violates(RULE, "when the leader key of pg-test-1 disappears");
+        HistoryBuilder.ofAWholeCluster()
+                .at(20)
+                .losesKey(A)
+                .violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test
@@ -63,7 +65,11 @@ class WritableOnlyUntilDeadlineTest {
 
     @Test
     void aLeaderIsGuardedUnlessSomebodyPromotedItWhenItHadNoAgent() {
-        var alone = HistoryBuilder.ofAWholeCluster().ceases(A).losesKey(A).pledges(B, 2).takesKey(B, 2);
+        var alone = HistoryBuilder.ofAWholeCluster()
+                .ceases(A)
+                .losesKey(A)
+                .pledges(B, 2)
+                .takesKey(B, 2);
         alone.begins(new Fault.AgentBroken(Target.STANDBY), B)
                 .begins(new Fault.PromotedByHand(Target.STANDBY), B)
                 .ends()
@@ -71,8 +77,11 @@ class WritableOnlyUntilDeadlineTest {
                 .at(40)
                 .losesKey(B)
                 .keeps(RULE);
-        var guarded =
-                HistoryBuilder.ofAWholeCluster().ceases(A).losesKey(A).pledges(B, 2).takesKey(B, 2);
+        var guarded = HistoryBuilder.ofAWholeCluster()
+                .ceases(A)
+                .losesKey(A)
+                .pledges(B, 2)
+                .takesKey(B, 2);
         guarded.begins(new Fault.PromotedByHand(Target.STANDBY), B)
                 .ends()
                 .becomesWritable(B, 2, 1, 100)
@@ -162,8 +171,9 @@ class WritableOnlyUntilDeadlineTest {
     }
 
     private static HistoryBuilder vouchedFor(double sent, double answered) {
-        return HistoryBuilder.ofAWholeCluster().at(answered).happens(new TraceEvent.CanaryAcknowledged(A, new Epoch(1), (long)
-                (sent * 1e9)));
+        return HistoryBuilder.ofAWholeCluster()
+                .at(answered)
+                .happens(new TraceEvent.CanaryAcknowledged(A, new Epoch(1), (long) (sent * 1e9)));
     }
 
     @Test

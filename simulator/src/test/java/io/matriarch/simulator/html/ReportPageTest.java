@@ -1,12 +1,11 @@
 package io.matriarch.simulator.html;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.report.Report;
 import io.matriarch.simulator.report.ReportAssembler;
 import io.matriarch.simulator.report.SyntheticTrials;
-import io.matriarch.simulator.report.Report;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +69,8 @@ class ReportPageTest {
     @Test
     void showsARunWithoutAnyTrial() throws Exception {
         var mutants = List.of(new Report.MutantRow("margin-zero", "lease", "no margin", false, true, 200, "nobody"));
-        var page = page(ReportAssembler.ofMutants(SyntheticTrials.facts("mutants", 0), SyntheticTrials.SETTINGS, mutants));
+        var page =
+                page(ReportAssembler.ofMutants(SyntheticTrials.facts("mutants", 0), SyntheticTrials.SETTINGS, mutants));
         parsed(page);
         assertThat(page).contains("margin-zero").contains("✗ survived");
     }

@@ -1,24 +1,23 @@
 package io.matriarch.simulator.invariant;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
+import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
+import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
+import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
+import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
+import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
+import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.ParameterReport;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
-import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
-import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
-import io.matriarch.protocol.event.RolloutEvents.RolloutAbandoned;
-import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
-import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
-import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
@@ -156,7 +155,8 @@ class CommandsAreCarriedOutTest {
     @Test
     void noticesParametersThatNotAllHaveReadYet() {
         everywhereWhen(Optional.empty()).violates(RULE, "pg-test-2 has not reloaded the parameters");
-        everywhereWhen(Optional.of(HistoryBuilder.ofAWholeCluster().state().settingsOf(B).parameterDigest()))
+        everywhereWhen(Optional.of(
+                        HistoryBuilder.ofAWholeCluster().state().settingsOf(B).parameterDigest()))
                 .keeps(RULE);
     }
 

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
@@ -12,7 +11,10 @@ class ConvergesAfterHealingTest {
     private static final Invariant RULE = Invariant.CONVERGES_AFTER_HEALING;
 
     private static HistoryBuilder healed() {
-        return HistoryBuilder.ofAWholeCluster().heals().acknowledgesUntil(119, A, 1, 100).at(120);
+        return HistoryBuilder.ofAWholeCluster()
+                .heals()
+                .acknowledgesUntil(119, A, 1, 100)
+                .at(120);
     }
 
     @Test

@@ -1,19 +1,18 @@
 package io.matriarch.simulator.invariant;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
-import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.etcd.LeaseTimings;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterReconfigured;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.history.Bounds;
 import io.matriarch.simulator.history.TraceEvent;

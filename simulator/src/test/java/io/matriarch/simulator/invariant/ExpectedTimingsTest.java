@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.observation.Timings;
@@ -17,7 +16,15 @@ class ExpectedTimingsTest {
     @Test
     void areKnownOfTheUsualBounds() {
         assertThat(ExpectedTimings.of(Bounds.DEFAULT))
-                .isEqualTo(new Timings(new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2)), Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofMillis(1_500), Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofSeconds(10)));
+                .isEqualTo(new Timings(
+                        new LeaseTimings(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(2)),
+                        Duration.ofSeconds(2),
+                        Duration.ofSeconds(2),
+                        Duration.ofMillis(1_500),
+                        Duration.ofSeconds(10),
+                        Duration.ofSeconds(20),
+                        Duration.ofSeconds(10),
+                        Duration.ofSeconds(10)));
     }
 
     @ParameterizedTest

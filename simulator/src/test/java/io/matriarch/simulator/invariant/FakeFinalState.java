@@ -1,11 +1,10 @@
 package io.matriarch.simulator.invariant;
 
-
 import io.matriarch.core.cluster.ClusterView;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,8 @@ public final class FakeFinalState implements FinalState {
 
     private FakeFinalState(List<ClusterEvent> journal) {
         this.journal = new ArrayList<>(journal);
-        var state = journal.stream().reduce(ClusterState.unknown(HistoryBuilder.CLUSTER), ClusterState::evolve, (a, b) -> b);
+        var state = journal.stream()
+                .reduce(ClusterState.unknown(HistoryBuilder.CLUSTER), ClusterState::evolve, (a, b) -> b);
         view = Optional.of(new ClusterView(state, journal.size(), List.of()));
         holder = Optional.empty();
     }

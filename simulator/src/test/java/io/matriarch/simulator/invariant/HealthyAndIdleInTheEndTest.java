@@ -1,6 +1,5 @@
 package io.matriarch.simulator.invariant;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
@@ -8,13 +7,13 @@ import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
 import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.List;
@@ -36,7 +35,8 @@ class HealthyAndIdleInTheEndTest {
     @Test
     void noticesWhatHappensForNoReason() {
         calm().at(90)
-                .persists(new InstanceLost(B, "nobody knows", HistoryBuilder.begin().now()))
+                .persists(new InstanceLost(
+                        B, "nobody knows", HistoryBuilder.begin().now()))
                 .violates(Invariant.NO_FLAPPING, "idle for 30 s", "InstanceLost");
     }
 
@@ -61,7 +61,8 @@ class HealthyAndIdleInTheEndTest {
 
     @Test
     void noticesWhoHasNotJoined() {
-        calm().persists(new InstanceLost(B, "did not stream", HistoryBuilder.begin().now()))
+        calm().persists(new InstanceLost(
+                        B, "did not stream", HistoryBuilder.begin().now()))
                 .acknowledgesUntil(120, A, 1, 100)
                 .endsWellUnder(A)
                 .violates(RULE, "pg-test-2 has not joined");
@@ -181,7 +182,8 @@ class HealthyAndIdleInTheEndTest {
 
     @Test
     void saysNothingOfWhoeverHasJustComeBack() {
-        calm().persists(new InstanceLost(B, "did not stream", HistoryBuilder.begin().now()))
+        calm().persists(new InstanceLost(
+                        B, "did not stream", HistoryBuilder.begin().now()))
                 .acknowledgesUntil(115, A, 1, 100)
                 .happens(new TraceEvent.StreamingEnded(B, "end of timeline"))
                 .streams(B, A)

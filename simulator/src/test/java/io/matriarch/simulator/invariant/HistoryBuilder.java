@@ -1,36 +1,26 @@
 package io.matriarch.simulator.invariant;
 
-import io.matriarch.simulator.check.Checkers;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
-import io.matriarch.protocol.report.AgentReport;
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.report.PostgresReport;
-import io.matriarch.protocol.report.PostgresReport.ServerRole;
-import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
-import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
-import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
+import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
-import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.CandidateVerdict.Verdict;
 import io.matriarch.protocol.evidence.Evidence;
@@ -42,16 +32,25 @@ import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.FailsafeRequest;
+import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
+import io.matriarch.protocol.report.PostgresReport.ServerState;
+import io.matriarch.protocol.report.ResourceHeadroom;
 import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.wal.WalDamage;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
-import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
+import io.matriarch.protocol.wal.WalDamage;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.history.Bounds;
@@ -136,7 +135,9 @@ public final class HistoryBuilder {
 
     public static HistoryBuilder inQuorumMode() {
         return ofAWholeCluster(
-                ClusterSettings.defaults().withRtoAndRpo(ClusterSettings.defaults().rto(), 0), false);
+                ClusterSettings.defaults()
+                        .withRtoAndRpo(ClusterSettings.defaults().rto(), 0),
+                false);
     }
 
     private static HistoryBuilder ofAWholeCluster(ClusterSettings settings, boolean agentsDecide) {
@@ -154,11 +155,19 @@ public final class HistoryBuilder {
                 .takesKey(A, 1)
                 .works(A, 1, new ServerWork.StartPrimary())
                 .becomesWritable(A, 1, 1, 0)
-                .persists(new BootstrapCompleted(story.operation(), new Epoch(1), A, new SystemIdentifier("7"), new Timeline(1), story.now(), Optional.empty()));
+                .persists(new BootstrapCompleted(
+                        story.operation(),
+                        new Epoch(1),
+                        A,
+                        new SystemIdentifier("7"),
+                        new Timeline(1),
+                        story.now(),
+                        Optional.empty()));
         for (var id : List.of(B, C)) {
             story.pledges(id, 1)
                     .streams(id, A)
-                    .persists(new InstanceJoined(id, new Timeline(1), "streams", Optional.empty(), Optional.empty(), story.now()));
+                    .persists(new InstanceJoined(
+                            id, new Timeline(1), "streams", Optional.empty(), Optional.empty(), story.now()));
         }
         return story.at(10).happens(new TraceEvent.Built());
     }

@@ -1,16 +1,15 @@
 package io.matriarch.simulator.invariant;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.agent.LoggedDecision;
-import io.matriarch.protocol.leadership.LogPosition;
-import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
+import io.matriarch.protocol.event.JournalEvents.AgentDecisionsImported;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.LogPosition;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.simulator.invariant;
 
-
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.history.TraceEvent;
 import org.junit.jupiter.api.Test;
 
@@ -59,8 +58,8 @@ class NoCrashesTest {
 
     @Test
     void onlyOneChangeOfTheSynchronousSetMayRunBesideCatalogWork() {
-        var count =
-                new TraceEvent.WorkBegun(INSTANCE, new ServerWork.Count(Epoch.NONE, StandbySet.NONE, false), Epoch.NONE);
+        var count = new TraceEvent.WorkBegun(
+                INSTANCE, new ServerWork.Count(Epoch.NONE, StandbySet.NONE, false), Epoch.NONE);
         var story = HistoryBuilder.begin()
                 .happens(new TraceEvent.WorkBegun(INSTANCE, new ServerWork.Converge(), Epoch.NONE))
                 .happens(count)

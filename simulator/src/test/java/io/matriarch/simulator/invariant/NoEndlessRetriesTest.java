@@ -1,17 +1,16 @@
 package io.matriarch.simulator.invariant;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
+import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.history.TraceEvent;
 import java.util.List;
 import java.util.Optional;

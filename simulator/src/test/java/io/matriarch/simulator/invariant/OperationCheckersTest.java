@@ -1,11 +1,12 @@
 package io.matriarch.simulator.invariant;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.protocol.backup.RecoveryTarget;
+import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.protocol.id.Epoch;
@@ -16,11 +17,9 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.protocol.backup.RecoveryTarget;
-import io.matriarch.protocol.backup.RestoreSpec;
-import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.fencing.OnePrimaryAtATime;
 import io.matriarch.simulator.durability.NoLossWithoutConsent;
+import io.matriarch.simulator.fencing.OnePrimaryAtATime;
+import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -117,7 +116,8 @@ class OperationCheckersTest {
     @ValueSource(booleans = {true, false})
     void anAdoptionGivesUpCommitsOnlyByForce(boolean forced) {
         leads(ONE);
-        follows(HistoryBuilder.ofAWholeCluster().adopts(HistoryBuilder.B, false, new Evidence.OrderedByOperator(forced, Instant.EPOCH)));
+        follows(HistoryBuilder.ofAWholeCluster()
+                .adopts(HistoryBuilder.B, false, new Evidence.OrderedByOperator(forced, Instant.EPOCH)));
 
         losesAll(forced);
     }

@@ -1,27 +1,26 @@
 package io.matriarch.simulator.invariant;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapCompleted;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
-import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
-import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
-import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent.Built;
@@ -55,9 +54,18 @@ class StandbyClustersFollowTest {
                 .pledges(A, 1)
                 .takesKey(A, 1)
                 .streams(A, OUTSIDE)
-                .persists(new BootstrapCompleted(story.operation(), new Epoch(1), A, new SystemIdentifier("7"), new Timeline(1), story.now(), Optional.empty()));
+                .persists(new BootstrapCompleted(
+                        story.operation(),
+                        new Epoch(1),
+                        A,
+                        new SystemIdentifier("7"),
+                        new Timeline(1),
+                        story.now(),
+                        Optional.empty()));
         for (var id : List.of(B, C)) {
-            story.streams(id, A).persists(new InstanceJoined(id, new Timeline(1), "streams", Optional.empty(), Optional.empty(), story.now()));
+            story.streams(id, A)
+                    .persists(new InstanceJoined(
+                            id, new Timeline(1), "streams", Optional.empty(), Optional.empty(), story.now()));
         }
         return story.happens(new Built()).at(10);
     }

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.journal;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
 import io.matriarch.protocol.evidence.Evidence;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,9 @@
 package io.matriarch.simulator.journal;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
@@ -18,10 +16,11 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +39,8 @@ class EventsAreAccurateTest {
     void noticesASuspicionForNothing() {
         suspectedFor(
                         HistoryBuilder.ofAWholeCluster().at(20),
-                        new Evidence.LeaderKeyHeld("pg-test-1", 7, HistoryBuilder.begin().now()))
+                        new Evidence.LeaderKeyHeld(
+                                "pg-test-1", 7, HistoryBuilder.begin().now()))
                 .violates(RULE, "without evidence of a failure");
     }
 
@@ -65,7 +65,8 @@ class EventsAreAccurateTest {
 
     /** It was heard last two seconds before. */
     private static HistoryBuilder silentFor(int millis) {
-        var story = HistoryBuilder.ofAWholeCluster().at(20).hearsPrimary(A, 1, 100).at(22);
+        var story =
+                HistoryBuilder.ofAWholeCluster().at(20).hearsPrimary(A, 1, 100).at(22);
         return suspectedFor(story, new Evidence.AgentUnreachable(A, Duration.ofMillis(millis), story.now()));
     }
 

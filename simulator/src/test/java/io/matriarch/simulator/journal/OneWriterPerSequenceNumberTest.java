@@ -1,11 +1,10 @@
 package io.matriarch.simulator.journal;
 
-
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import org.junit.jupiter.api.Test;
 
 class OneWriterPerSequenceNumberTest {
@@ -13,7 +12,8 @@ class OneWriterPerSequenceNumberTest {
     private static final Invariant RULE = Invariant.ONE_WRITER_PER_SEQUENCE_NUMBER;
 
     private static HistoryBuilder written(String writer, int number, HistoryBuilder story) {
-        return story.happens(new TraceEvent.EventPersisted("cluster|x", number, writer, new ClusterPaused(story.now())));
+        return story.happens(
+                new TraceEvent.EventPersisted("cluster|x", number, writer, new ClusterPaused(story.now())));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.journal;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 
@@ -20,8 +19,8 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;

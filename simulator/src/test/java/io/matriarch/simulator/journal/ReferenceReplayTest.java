@@ -1,18 +1,17 @@
 package io.matriarch.simulator.journal;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
-import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.InstanceEvents.InstanceLost;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.invariant.HistoryBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,27 +1,26 @@
 package io.matriarch.simulator.journal;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
 
-import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverLeaderStopped;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.FailsafeRequest;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.FakeFinalState;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

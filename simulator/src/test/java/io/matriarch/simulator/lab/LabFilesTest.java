@@ -1,10 +1,9 @@
 package io.matriarch.simulator.lab;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.installation.LocalHost;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.simulator.installation.LocalHost;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

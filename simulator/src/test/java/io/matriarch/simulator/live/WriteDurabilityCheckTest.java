@@ -1,6 +1,5 @@
 package io.matriarch.simulator.live;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.TimelineHistory;

@@ -1,13 +1,12 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.ClassBytes;
-import io.matriarch.simulator.mutation.MutatingLoader;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.StoredPlan;
+import io.matriarch.simulator.mutation.ClassBytes;
+import io.matriarch.simulator.mutation.MutatingLoader;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;

@@ -1,11 +1,10 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.mutation.Constants;
-import io.matriarch.simulator.mutation.Mutation;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.invariant.Invariant;
+import io.matriarch.simulator.mutation.Constants;
+import io.matriarch.simulator.mutation.Mutation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,28 +1,27 @@
 package io.matriarch.simulator.node;
 
-
 import io.matriarch.core.observation.Timings;
 import io.matriarch.orchestrator.node.NodeConnector.FenceOutcome;
 import io.matriarch.orchestrator.node.NodeConnector.Link;
 import io.matriarch.orchestrator.node.NodeConnector.LinkEvent;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.protocol.agent.Assignment;
-import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.calibration.GuessedCalibration;
-import io.matriarch.simulator.history.TraceEvent;
+import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
-import io.matriarch.simulator.etcd.VirtualEtcd;
 import io.matriarch.simulator.postgres.VirtualPostgres;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +70,16 @@ final class NodeWorld {
 
     private Node node(InstanceId instance, NodeAddress address, VirtualPostgres server) {
         return new Node(
-                instance, address, time, randomSource, calibration, network, server, etcd, _ -> Optional.empty(), history);
+                instance,
+                address,
+                time,
+                randomSource,
+                calibration,
+                network,
+                server,
+                etcd,
+                _ -> Optional.empty(),
+                history);
     }
 
     private Optional<Node> at(NodeAddress address) {
@@ -81,7 +89,15 @@ final class NodeWorld {
     }
 
     VirtualConnector connector(NetworkHost orchestrator) {
-        return new VirtualConnector(orchestrator, this::at, time, randomSource, calibration, network, history, new IssuedConfigs(time).guard());
+        return new VirtualConnector(
+                orchestrator,
+                this::at,
+                time,
+                randomSource,
+                calibration,
+                network,
+                history,
+                new IssuedConfigs(time).guard());
     }
 
     static NodeProfile profile() {

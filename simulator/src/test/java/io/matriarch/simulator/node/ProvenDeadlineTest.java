@@ -1,21 +1,20 @@
 package io.matriarch.simulator.node;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.state.Input;
-import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.agent.deadman.WatchdogDeadline;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.Input;
+import io.matriarch.agent.state.LeaseAnswer;
 import io.matriarch.etcd.lease.LeaderLease.Acquisition;
 import io.matriarch.etcd.lease.LeaderLease.LeaseHandle;
 import io.matriarch.etcd.lease.LeaderLease.Renewal;
-import io.matriarch.protocol.report.FailsafeRequest;
-import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.etcd.LeaseTimings;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.report.FailsafeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +65,8 @@ class ProvenDeadlineTest {
     void countsAPromiseFromWhenItWasAskedForWhateverItSaysOfItself() {
         takesTheKey(20);
         var self = new InstanceId(new ClusterName("pg-test"), 1);
-        var appeal = new FailsafeRequest(self, EPOCH, 3, second(25), Duration.ofSeconds(60), Duration.ofSeconds(90), false);
+        var appeal =
+                new FailsafeRequest(self, EPOCH, 3, second(25), Duration.ofSeconds(60), Duration.ofSeconds(90), false);
         hears(27, new Input.Received(1, new ToAgent.Confirm(appeal, List.of())));
         reachesTo(33, 27);
     }
@@ -91,15 +91,19 @@ class ProvenDeadlineTest {
         takesTheKey(20);
         proof.awaitsStandbys(5, EPOCH);
         hears(23, new Input.HeartbeatEnded(5, second(22), new Outcome.Done()));
-        hears(24, new Input.LeaseAnswered(2, second(23), new LeaseAnswer.Acquired(new Acquisition.HeldBy("pg-test-2"))));
+        hears(
+                24,
+                new Input.LeaseAnswered(2, second(23), new LeaseAnswer.Acquired(new Acquisition.HeldBy("pg-test-2"))));
         reachesTo(24, 24);
     }
 
     @Test
     void givesAServerThatNobodyWatchesLessWhereItsAgentHeldTheKey() {
-        assertThat(new ProvenDeadline(new WatchdogDeadline.NoWatchdog(), true, false, 0).exceededBy(second(4), EPOCH, 0))
+        assertThat(new ProvenDeadline(new WatchdogDeadline.NoWatchdog(), true, false, 0)
+                        .exceededBy(second(4), EPOCH, 0))
                 .isEqualTo(second(3));
-        assertThat(new ProvenDeadline(new WatchdogDeadline.NoWatchdog(), false, false, 0).exceededBy(second(4), EPOCH, 0))
+        assertThat(new ProvenDeadline(new WatchdogDeadline.NoWatchdog(), false, false, 0)
+                        .exceededBy(second(4), EPOCH, 0))
                 .isZero();
     }
 

@@ -1,14 +1,13 @@
 package io.matriarch.simulator.node;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Delay;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.time.VirtualTime;
 import java.util.ArrayList;

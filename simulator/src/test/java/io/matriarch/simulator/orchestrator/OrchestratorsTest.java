@@ -1,6 +1,5 @@
 package io.matriarch.simulator.orchestrator;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterView;
@@ -9,7 +8,6 @@ import io.matriarch.core.handover.HandoverProgress;
 import io.matriarch.orchestrator.cluster.ClusterDependencies;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.LifecycleEvents.BootstrapStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
@@ -21,9 +19,10 @@ import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.Lifecycle;
 import io.matriarch.simulator.calibration.GuessedCalibration;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.runtime.JournalRow;
 import io.matriarch.simulator.time.RandomSource;
@@ -80,8 +79,8 @@ class OrchestratorsTest {
         history.listen((at, traceEvent) -> happened.add(traceEvent));
         var ids = new int[1];
         var randomSource = new RandomSource(seed);
-        orchestrators =
-                new Orchestrators(runtime, runtime.time(), randomSource, GuessedCalibration.guessed(), history, CLUSTER, number -> {
+        orchestrators = new Orchestrators(
+                runtime, runtime.time(), randomSource, GuessedCalibration.guessed(), history, CLUSTER, number -> {
                     var mine = new SilentAgents(runtime.time());
                     agents.put(number, mine);
                     return new ClusterDependencies(

@@ -1,10 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.ServerWork;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
 import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
@@ -264,7 +263,8 @@ class FaultsTest {
         var cluster = TestServers.streaming(2);
         cluster.server(2).hang(true);
 
-        assertThat(cluster.outcome(2, new ServerWork.Promote(PATIENCE, Optional.empty()))).isInstanceOf(Outcome.TimedOut.class);
+        assertThat(cluster.outcome(2, new ServerWork.Promote(PATIENCE, Optional.empty())))
+                .isInstanceOf(Outcome.TimedOut.class);
         assertThat(cluster.server(2).isWritable()).isFalse();
 
         cluster.server(2).hang(false);

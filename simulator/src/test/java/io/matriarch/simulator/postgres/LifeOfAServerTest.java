@@ -1,15 +1,14 @@
 package io.matriarch.simulator.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.DataDirectory;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
+import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.report.PostgresReport.ServerState;
-import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.TraceEvent;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +37,8 @@ class LifeOfAServerTest {
         var committed = (WriteAnswer.Committed) cluster.write(1);
         cluster.pass(Duration.ofSeconds(1));
 
-        assertThat(cluster.server(2).holds(committed.timeline(), committed.end())).isTrue();
+        assertThat(cluster.server(2).holds(committed.timeline(), committed.end()))
+                .isTrue();
         assertThat(cluster.server(3).position()).isEqualTo(cluster.server(1).position());
         var report = cluster.look(2);
         assertThat(report.role()).contains(ServerRole.STANDBY);
@@ -63,7 +63,8 @@ class LifeOfAServerTest {
         assertThat(cluster.server(2).isWritable()).isTrue();
         assertThat(cluster.server(2).timeline()).contains(new Timeline(2));
         assertThat(cluster.happened(TraceEvent.BecameWritable.class).getLast())
-                .isEqualTo(new TraceEvent.BecameWritable(TestServers.instance(2), new Timeline(2), new Timeline(1), end));
+                .isEqualTo(
+                        new TraceEvent.BecameWritable(TestServers.instance(2), new Timeline(2), new Timeline(1), end));
         assertThat(cluster.outcome(2, new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty())))
                 .isEqualTo(new Outcome.Done());
     }
@@ -79,7 +80,8 @@ class LifeOfAServerTest {
         cluster.done(1, new ServerWork.StartPrimary());
         cluster.until(() -> cluster.server(1).isWritable());
 
-        assertThat(cluster.server(1).holds(committed.timeline(), committed.end())).isTrue();
+        assertThat(cluster.server(1).holds(committed.timeline(), committed.end()))
+                .isTrue();
         assertThat(cluster.server(1).timeline()).contains(new Timeline(1));
     }
 

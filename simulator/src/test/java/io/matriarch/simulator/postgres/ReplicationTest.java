@@ -1,12 +1,11 @@
 package io.matriarch.simulator.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.state.ServerWork;
-import io.matriarch.agent.state.WorkResult;
 import io.matriarch.agent.postgres.PostgresServer.Fit;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
+import io.matriarch.agent.state.ServerWork;
+import io.matriarch.agent.state.WorkResult;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.history.TraceEvent;
@@ -177,7 +176,8 @@ class ReplicationTest {
 
         assertThat(cluster.server(3).isStreamingFrom(TestServers.instance(2))).isTrue();
         assertThat(cluster.server(3).timeline()).contains(new Timeline(2));
-        assertThat(cluster.server(3).holds(committed.timeline(), committed.end())).isTrue();
+        assertThat(cluster.server(3).holds(committed.timeline(), committed.end()))
+                .isTrue();
         assertThat(cluster.server(2).slots()).isEqualTo(List.of("pg_test_1", "pg_test_3"));
     }
 
@@ -210,7 +210,8 @@ class ReplicationTest {
         var cluster = diverged();
         cluster.server(1).failRewinds(true);
 
-        assertThat(cluster.outcome(1, new ServerWork.Rewind(TestServers.upstream(2)))).isInstanceOf(Outcome.Failed.class);
+        assertThat(cluster.outcome(1, new ServerWork.Rewind(TestServers.upstream(2))))
+                .isInstanceOf(Outcome.Failed.class);
         assertThat(cluster.look(1).failure().orElseThrow()).contains("unusable");
         assertThat(cluster.outcome(1, new ServerWork.StartPrimary())).isInstanceOf(Outcome.Failed.class);
 
@@ -241,7 +242,8 @@ class ReplicationTest {
         cluster.bootstrap();
         cluster.time.afterNanos(Duration.ofMillis(500).toNanos(), cluster.server(1)::killPostmaster);
 
-        assertThat(cluster.outcome(2, new ServerWork.Clone(TestServers.upstream(1)))).isInstanceOf(Outcome.Failed.class);
+        assertThat(cluster.outcome(2, new ServerWork.Clone(TestServers.upstream(1))))
+                .isInstanceOf(Outcome.Failed.class);
         assertThat(cluster.server(2).timeline()).isEmpty();
     }
 
@@ -271,7 +273,8 @@ class ReplicationTest {
         cluster.done(2, new ServerWork.Initialize());
 
         assertThat(fit(cluster, 2, 1)).isInstanceOf(Fit.Foreign.class);
-        assertThat(cluster.outcome(2, new ServerWork.Clone(TestServers.upstream(1)))).isInstanceOf(Outcome.Failed.class);
+        assertThat(cluster.outcome(2, new ServerWork.Clone(TestServers.upstream(1))))
+                .isInstanceOf(Outcome.Failed.class);
     }
 
     @Test

@@ -1,11 +1,9 @@
 package io.matriarch.simulator.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SyncRuleTest {

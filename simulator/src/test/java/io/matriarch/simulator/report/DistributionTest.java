@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.html.ReportPage;
@@ -15,12 +14,13 @@ class LossAndFailoversAreShownTest {
     private final Tally tally = new Tally();
 
     private Report report() {
-        return ReportAssembler.ofTrials(SyntheticTrials.facts("swarm", tally.trials()), SyntheticTrials.SETTINGS, tally);
+        return ReportAssembler.ofTrials(
+                SyntheticTrials.facts("swarm", tally.trials()), SyntheticTrials.SETTINGS, tally);
     }
 
     private void lose(long bytes, Optional<String> exemption) {
-        tally.add(
-                SyntheticTrials.with(1, List.of(), List.of(), List.of(new Loss("node-cut-off", 1, bytes, 3, exemption))));
+        tally.add(SyntheticTrials.with(
+                1, List.of(), List.of(), List.of(new Loss("node-cut-off", 1, bytes, 3, exemption))));
     }
 
     @Test

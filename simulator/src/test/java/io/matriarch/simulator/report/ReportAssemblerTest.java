@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.spec.ClusterSettings;
@@ -115,8 +114,8 @@ class ReportAssemblerTest {
     void failsWhenAMutantSurvives() {
         var caught = new Report.MutantRow("no-margin", "lease", "no margin", true, true, 3, "invariant 13");
         var idle = new Report.MutantRow("no-cooldown", "stability", "no cooldown", false, false, 500, "nobody");
-        var report =
-                ReportAssembler.ofMutants(SyntheticTrials.facts("mutants", 0), SyntheticTrials.SETTINGS, List.of(caught, idle));
+        var report = ReportAssembler.ofMutants(
+                SyntheticTrials.facts("mutants", 0), SyntheticTrials.SETTINGS, List.of(caught, idle));
         assertThat(report.exitCode()).isEqualTo(5);
         assertThat(report.verdict()).isEqualTo("A MUTANT SURVIVED: 1 of 2 injected bugs were not caught: no-cooldown.");
     }
@@ -150,6 +149,7 @@ class ReportAssemblerTest {
     }
 
     private Report report() {
-        return ReportAssembler.ofTrials(SyntheticTrials.facts("single-fault", tally.trials()), SyntheticTrials.SETTINGS, tally);
+        return ReportAssembler.ofTrials(
+                SyntheticTrials.facts("single-fault", tally.trials()), SyntheticTrials.SETTINGS, tally);
     }
 }

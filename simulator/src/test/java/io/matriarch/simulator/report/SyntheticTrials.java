@@ -1,6 +1,5 @@
 package io.matriarch.simulator.report;
 
-
 import io.matriarch.simulator.calibration.GuessedCalibration;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.invariant.Invariant;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.rounds;
 
-
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 

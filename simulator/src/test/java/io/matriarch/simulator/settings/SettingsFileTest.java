@@ -1,6 +1,5 @@
 package io.matriarch.simulator.settings;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.config.ConfigError;

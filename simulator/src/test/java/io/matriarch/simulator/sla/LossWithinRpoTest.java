@@ -1,6 +1,5 @@
 package io.matriarch.simulator.sla;
 
-
 import static io.matriarch.simulator.invariant.HistoryBuilder.A;
 import static io.matriarch.simulator.invariant.HistoryBuilder.B;
 import static io.matriarch.simulator.invariant.HistoryBuilder.C;
@@ -16,8 +15,8 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.TraceEvent;
-import io.matriarch.simulator.invariant.Invariant;
 import io.matriarch.simulator.invariant.HistoryBuilder;
+import io.matriarch.simulator.invariant.Invariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +102,8 @@ class LossWithinRpoTest {
 
     @Test
     void countsWhatAnOperatorForced() {
-        var story = withALoss(new Evidence.OrderedByOperator(true, HistoryBuilder.begin().now()))
+        var story = withALoss(new Evidence.OrderedByOperator(
+                        true, HistoryBuilder.begin().now()))
                 .keeps(RULE);
         assertThat(story.checkers().losses())
                 .singleElement()

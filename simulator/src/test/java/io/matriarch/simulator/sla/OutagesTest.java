@@ -1,33 +1,32 @@
 package io.matriarch.simulator.sla;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.state.ServerWork;
-import io.matriarch.protocol.leadership.StandbyRecord;
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderRestartOrdered;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.FaultLog;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;

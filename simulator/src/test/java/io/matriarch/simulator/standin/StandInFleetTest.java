@@ -1,27 +1,26 @@
 package io.matriarch.simulator.standin;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.observation.Timings;
-import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.client.EtcdCaller;
 import io.matriarch.etcd.client.EtcdSpace;
+import io.matriarch.etcd.json.ProtocolJson;
 import io.matriarch.etcd.lease.LeaderLease;
-import io.matriarch.protocol.member.AgentConfig;
-import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
-import io.matriarch.protocol.report.HostProbe;
-import io.matriarch.protocol.member.Member;
-import io.matriarch.protocol.report.PostgresReport.StandbyLink;
-import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.agent.ToAgent;
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.member.AgentConfig;
+import io.matriarch.protocol.member.Member;
+import io.matriarch.protocol.postgres.Secret;
+import io.matriarch.protocol.report.AgentReport;
+import io.matriarch.protocol.report.HostProbe;
+import io.matriarch.protocol.report.PostgresReport.StandbyLink;
 import io.matriarch.protocol.spec.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;

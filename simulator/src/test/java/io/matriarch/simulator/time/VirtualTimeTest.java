@@ -1,6 +1,5 @@
 package io.matriarch.simulator.time;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,12 +1,11 @@
 package io.matriarch.simulator.trace;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.state.PersistedState;
 import io.matriarch.agent.state.ServerWork;
 import io.matriarch.agent.state.WorkResult;
-import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
@@ -117,7 +116,8 @@ class TracePrinterTest {
         story.on(seconds(21.0015), new TraceEvent.Told("orchestrator-1", PG2, lead));
         story.on(
                 seconds(21.002),
-                new TraceEvent.PledgeSaved(PG2, new PersistedState(NEXT, Optional.empty(), Optional.empty(), List.of())));
+                new TraceEvent.PledgeSaved(
+                        PG2, new PersistedState(NEXT, Optional.empty(), Optional.empty(), List.of())));
         story.on(seconds(21.003), new TraceEvent.KeyTaken("pg-sim-2", NEXT, 99));
         var promote = new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty());
         story.on(seconds(21.004), new TraceEvent.WorkBegun(PG2, promote, NEXT));

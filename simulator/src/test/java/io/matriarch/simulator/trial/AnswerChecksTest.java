@@ -1,12 +1,10 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterView;
 import io.matriarch.core.cluster.ClusterView.Row;
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -16,6 +14,7 @@ import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.simulator.runtime.JournalRow;
 import java.time.Instant;
 import java.util.List;

@@ -1,23 +1,22 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.SyncPolicy;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.history.Bounds;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.check.Checkers;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.event.ClusterEvent;
@@ -12,11 +11,11 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Violation;
-import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.node.Node;
+import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -98,7 +97,8 @@ class ExemptionsEndTest {
         var plan = ((PlanReading.Read) PlanFile.read("plan.json", json.replace('\'', '"'))).plan();
         var settings = TrialSettings.defaults(Calibration.shipped()).of(plan);
         try (var trial = new Trial(
-                AkkaRuntime.create(), world -> world.history.listen((_, traceEvent) -> harm.accept(world, traceEvent)))) {
+                AkkaRuntime.create(),
+                world -> world.history.listen((_, traceEvent) -> harm.accept(world, traceEvent)))) {
             return trial.run(settings, plan.plan(), 1, History.Precision.MOMENTS).violations().stream()
                     .map(Violation::what)
                     .toList();

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.explain.Explanation;
@@ -15,8 +14,8 @@ import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;

@@ -1,20 +1,19 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.FailoverEvents.RevocationAbandoned;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverStarted;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.invariant.Exemption;

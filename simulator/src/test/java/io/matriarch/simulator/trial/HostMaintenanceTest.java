@@ -1,24 +1,23 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.CommandAnswer;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
-import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork.Phase;
 import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.fault.Fault;
-import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.SyncLayout;
-import io.matriarch.simulator.runtime.AkkaRuntime;
+import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.node.Node;
+import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumSet;

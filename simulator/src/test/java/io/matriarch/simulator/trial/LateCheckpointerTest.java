@@ -1,15 +1,14 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.id.Epoch;
+import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.node.Node;

@@ -1,17 +1,16 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.fault.FaultTrigger;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
+import io.matriarch.simulator.fault.FaultTrigger;
 import io.matriarch.simulator.fault.Moment;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +40,10 @@ class MomentsTest {
 
     private static PlannedFault upon(Moment moment, Fault fault) {
         return new PlannedFault(
-                Duration.ofSeconds(1), Duration.ZERO, fault, Optional.of(new FaultTrigger(moment, Duration.ofMillis(8))));
+                Duration.ofSeconds(1),
+                Duration.ZERO,
+                fault,
+                Optional.of(new FaultTrigger(moment, Duration.ofMillis(8))));
     }
 
     private void run(PlannedFault second) {

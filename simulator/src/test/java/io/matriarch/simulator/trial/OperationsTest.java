@@ -1,33 +1,32 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
-import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
-import io.matriarch.protocol.handover.HandoverStep;
+import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
-import io.matriarch.protocol.event.FailoverEvents.StandbySetChosen;
 import io.matriarch.protocol.evidence.Evidence;
+import io.matriarch.protocol.handover.HandoverStep;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.Moment;
+import io.matriarch.simulator.fault.OperatorCommand;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.fault.OperatorCommand;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.sla.Outage;
 import java.util.ArrayList;

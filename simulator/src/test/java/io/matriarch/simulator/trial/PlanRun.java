@@ -1,11 +1,10 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.StoredPlan;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.util.ArrayList;
 import java.util.List;

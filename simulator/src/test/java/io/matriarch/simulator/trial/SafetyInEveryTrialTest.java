@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.state.ServerWork;
@@ -12,8 +11,8 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.PlanFile;
 import io.matriarch.simulator.fault.PlanReading;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Violation;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
@@ -59,7 +58,8 @@ class SafetyInEveryTrialTest {
         return List.of(
                 new TraceEvent.EpochRecorded(new Epoch(9), one.value(), 1),
                 new TraceEvent.EpochRecorded(new Epoch(8), other.value(), 1),
-                new TraceEvent.WorkBegun(one, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()), new Epoch(7)),
+                new TraceEvent.WorkBegun(
+                        one, new ServerWork.Promote(Duration.ofSeconds(1), Optional.empty()), new Epoch(7)),
                 new TraceEvent.BecameWritable(one, first, first, Lsn.ZERO),
                 new TraceEvent.WriteAcknowledged(1, one, first, new Lsn(100), 0),
                 new TraceEvent.BecameWritable(other, first, first, Lsn.ZERO),
@@ -67,7 +67,10 @@ class SafetyInEveryTrialTest {
                 new TraceEvent.WriteAcknowledged(3, one, first, new Lsn(200), 0),
                 new TraceEvent.DataReplaced(one, "clone", false),
                 new TraceEvent.EventPersisted(
-                        "journal", 2, "writer", new InstanceJoined(other, first, "streams", Optional.empty(), Optional.empty(), Instant.EPOCH)),
+                        "journal",
+                        2,
+                        "writer",
+                        new InstanceJoined(other, first, "streams", Optional.empty(), Optional.empty(), Instant.EPOCH)),
                 new TraceEvent.AgentEnded(one, "broken: an exception"));
     }
 }

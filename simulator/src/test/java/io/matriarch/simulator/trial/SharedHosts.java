@@ -1,32 +1,31 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.host.EtcdHosts;
-import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.host.Software;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.check.Checkers;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
+import io.matriarch.simulator.fault.SyncLayout;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.Workload;
-import io.matriarch.simulator.fault.SyncLayout;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
-import io.matriarch.simulator.check.Checkers;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.runtime.AkkaRuntime;
-import io.matriarch.simulator.time.RandomSource;
-import io.matriarch.simulator.time.VirtualTime;
 import io.matriarch.simulator.network.Network;
 import io.matriarch.simulator.network.NetworkHost;
 import io.matriarch.simulator.node.Node;
+import io.matriarch.simulator.runtime.AkkaRuntime;
+import io.matriarch.simulator.time.RandomSource;
+import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -245,7 +244,8 @@ final class SharedHosts {
         pass(Duration.ofMinutes(1));
         checkers.forEach((world, all) -> {
             world.history.note(new TraceEvent.TrialEnded());
-            all.end(new WorldFinalState(world, Optional.ofNullable(operator(world).list()), false));
+            all.end(new WorldFinalState(
+                    world, Optional.ofNullable(operator(world).list()), false));
         });
     }
 }

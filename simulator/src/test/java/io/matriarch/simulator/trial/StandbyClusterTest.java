@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.id.InstanceId;
@@ -8,8 +7,8 @@ import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.ArrayList;

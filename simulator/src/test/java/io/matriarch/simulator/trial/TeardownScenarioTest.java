@@ -1,14 +1,13 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.List;

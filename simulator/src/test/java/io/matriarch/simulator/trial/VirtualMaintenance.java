@@ -1,15 +1,14 @@
 package io.matriarch.simulator.trial;
 
-
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.core.host.MaintenanceWaves;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.command.ClusterCommand;
-import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.state.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,7 +60,8 @@ final class VirtualMaintenance {
         for (var step : waves.next(fleet.time.instant())) {
             var due = switch (step) {
                 case MaintenanceWaves.Step.Ask(var _, var request) -> Optional.of(request);
-                case MaintenanceWaves.Step.Run(var host) -> Optional.of(host.advance()).filter(_ -> hasRun(host));
+                case MaintenanceWaves.Step.Run(var host) ->
+                    Optional.of(host.advance()).filter(_ -> hasRun(host));
                 case MaintenanceWaves.Step.Proceed(var host) -> proceed(host, etcd, waves.away());
             };
             due.ifPresent(request -> ask(step.host().id(), request, false));

@@ -1,16 +1,15 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverPrepared;
+import io.matriarch.protocol.report.AgentReport.HealthCondition;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.corpus.Corpus;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.command.ClusterCommand;
@@ -14,14 +13,14 @@ import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverAbandoned;
 import io.matriarch.protocol.event.SwitchoverEvents.SwitchoverCompleted;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.simulator.calibration.Calibration;
-import io.matriarch.simulator.fault.FaultTrigger;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
+import io.matriarch.simulator.fault.FaultTrigger;
 import io.matriarch.simulator.fault.Moment;
 import io.matriarch.simulator.fault.PlannedFault;
 import io.matriarch.simulator.fault.Target;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.time.VirtualTime;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.matriarch.simulator.trial;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.calibration.Calibration;
@@ -11,8 +10,8 @@ import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.fault.Target;
 import io.matriarch.simulator.fault.Workload;
-import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.history.History;
+import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import java.time.Duration;
 import java.util.List;

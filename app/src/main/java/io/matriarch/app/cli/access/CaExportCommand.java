@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.access;
 
-
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;

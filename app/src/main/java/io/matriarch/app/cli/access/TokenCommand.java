@@ -1,7 +1,5 @@
 package io.matriarch.app.cli.access;
 
-
-import io.matriarch.orchestrator.access.TokenText;
 import io.matriarch.app.cli.client.ChangeCommand;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.ServerClient;
@@ -12,8 +10,9 @@ import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Table;
-import io.matriarch.orchestrator.wire.TokenBody;
+import io.matriarch.orchestrator.access.TokenText;
 import io.matriarch.orchestrator.request.TokenRequest;
+import io.matriarch.orchestrator.wire.TokenBody;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;

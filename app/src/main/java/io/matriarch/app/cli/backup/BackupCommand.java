@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.backup;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationCommand;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.BackupRequest;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.backup;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
@@ -9,10 +8,10 @@ import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Table;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.BackupBody;
 import io.matriarch.orchestrator.wire.RecoveryBody;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

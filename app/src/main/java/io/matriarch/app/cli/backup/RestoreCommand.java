@@ -1,16 +1,15 @@
 package io.matriarch.app.cli.backup;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationCommand;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.request.RestoreRequest;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.RestorePlanBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,14 @@
 package io.matriarch.app.cli.backup;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationCommand;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.StanzaTakeoverPlanBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

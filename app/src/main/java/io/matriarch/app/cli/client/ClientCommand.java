@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.client;
 
-
 import io.matriarch.app.cli.shell.Shell;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;

@@ -1,10 +1,9 @@
 package io.matriarch.app.cli.client;
 
-
-import io.matriarch.orchestrator.access.AccountToken;
-import io.matriarch.orchestrator.access.TokenFile;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.orchestrator.access.AccountToken;
+import io.matriarch.orchestrator.access.TokenFile;
 import io.matriarch.orchestrator.config.Listen;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.client;
 
-
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.client;
 
-
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.PlanText;
@@ -10,7 +9,6 @@ import io.matriarch.orchestrator.explain.Planned;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.client;
 
-
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.client;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.app.cli.client.ServerRotation.Attempt;
@@ -8,9 +7,9 @@ import io.matriarch.app.cli.client.ServerRotation.Reason;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.etcd.runtime.RandomIds;
 import io.matriarch.orchestrator.wire.Problem;
 import io.matriarch.orchestrator.wire.WireJson;
-import io.matriarch.etcd.runtime.RandomIds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.client;
 
-
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.tls.TlsContexts;

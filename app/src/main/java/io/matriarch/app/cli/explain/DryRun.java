@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.explain;
 
-
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.Query;
 import io.matriarch.app.cli.client.ServerClient;

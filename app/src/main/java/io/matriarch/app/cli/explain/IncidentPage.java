@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.explain;
 
-
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.explain.DecisionReport;
 import io.matriarch.orchestrator.explain.Explanation;
 import io.matriarch.orchestrator.explain.Incident;
 import io.matriarch.orchestrator.explain.WhatIf;
 import io.matriarch.simulator.html.Markup;
-import io.matriarch.core.text.Amounts;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.explain;
 
-
 import io.matriarch.app.cli.shell.Table;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.explain.DecisionReport;
 import io.matriarch.orchestrator.explain.Explanation;
 import io.matriarch.orchestrator.explain.Incident;
 import io.matriarch.orchestrator.explain.WhatIf;
-import io.matriarch.core.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

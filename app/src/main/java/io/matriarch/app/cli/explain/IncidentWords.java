@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.explain;
 
-
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.explain.DecisionReport;
 import io.matriarch.orchestrator.explain.Explanation;
 import io.matriarch.orchestrator.explain.Incident;
 import io.matriarch.orchestrator.explain.WhatIf;
 import io.matriarch.protocol.wal.QuarantinedWal;
-import io.matriarch.core.text.Amounts;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.explain;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.app.cli.client.ClientCommand;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.explain;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
@@ -8,11 +7,11 @@ import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Table;
+import io.matriarch.core.text.Amounts;
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.orchestrator.risk.Risk;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.orchestrator.event.EventSentences;
-import io.matriarch.core.text.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

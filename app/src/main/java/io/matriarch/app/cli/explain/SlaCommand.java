@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.explain;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
@@ -10,10 +9,10 @@ import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Table;
 import io.matriarch.app.cli.shell.Times;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.explain.Incident;
 import io.matriarch.orchestrator.explain.Sla;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.text.Amounts;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.temporal.ChronoUnit;

@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.explain;
 
-
 import io.matriarch.app.cli.shell.Table;
-import io.matriarch.orchestrator.wire.StateBody;
-import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.member.InstanceState;
-import io.matriarch.protocol.leadership.LeadershipChange;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.orchestrator.wire.StateBody;
+import io.matriarch.protocol.leadership.LeadershipChange;
+import io.matriarch.protocol.member.InstanceState;
+import io.matriarch.protocol.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

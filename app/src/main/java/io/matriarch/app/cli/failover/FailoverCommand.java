@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.failover;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.Query;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.explain.DryRun;
 import io.matriarch.app.cli.operation.OperationCommand;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.FailoverRequest;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;

@@ -1,15 +1,14 @@
 package io.matriarch.app.cli.failover;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationFollower;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.orchestrator.request.PauseRequest;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.ClusterBody;
-import io.matriarch.orchestrator.request.PauseRequest;
 import io.matriarch.orchestrator.wire.RowBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.report.Condition;

@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.failover;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationFollower;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.failover;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.Query;
 import io.matriarch.app.cli.client.ServerClient;
@@ -10,9 +9,9 @@ import io.matriarch.app.cli.operation.OperationCommand;
 import io.matriarch.app.cli.operation.StartTime;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.ScheduledSwitchoverRequest;
 import io.matriarch.orchestrator.request.SwitchoverRequest;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;

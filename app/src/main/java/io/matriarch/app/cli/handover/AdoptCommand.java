@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.handover;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
@@ -11,9 +10,9 @@ import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.request.ApplyRequest;
+import io.matriarch.orchestrator.request.SurveyRequest;
 import io.matriarch.orchestrator.wire.HandoverBody;
 import io.matriarch.orchestrator.wire.SurveyBody;
-import io.matriarch.orchestrator.request.SurveyRequest;
 import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;

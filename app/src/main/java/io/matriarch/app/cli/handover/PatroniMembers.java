@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.handover;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.agent.tls.Https;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.orchestrator.request.SurveyRequest;
 import io.matriarch.orchestrator.wire.WireJson;
-import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.handover.AdoptedNames;
+import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.handover;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.HandoverBody;
 import io.matriarch.orchestrator.request.ReleaseRequest;
+import io.matriarch.orchestrator.wire.HandoverBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.host;
 
-import io.matriarch.app.cli.shell.Subcommand;
-
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.Subcommand;
+import io.matriarch.app.runtime.WallClock;
 import io.matriarch.orchestrator.prepare.Doctor;
 import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.app.runtime.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.host;
 
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.Finding.Severity;

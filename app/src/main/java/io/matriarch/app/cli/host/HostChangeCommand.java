@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.host;
 
-
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.CliFailure;
@@ -12,7 +11,6 @@ import io.matriarch.orchestrator.wire.HostsBody;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Starts work on hosts, and prints each host's phases until it has ended. */

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.host;
 
-
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
@@ -12,9 +11,9 @@ import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Table;
 import io.matriarch.orchestrator.explain.PlanBody;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.AbortRequest;
 import io.matriarch.orchestrator.request.HostRequests;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.HostsBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.ArrayList;

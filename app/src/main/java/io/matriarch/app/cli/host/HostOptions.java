@@ -1,19 +1,18 @@
 package io.matriarch.app.cli.host;
 
-
 import io.matriarch.app.cli.inventory.CallerSecrets;
 import io.matriarch.app.cli.inventory.NamedFiles;
 import io.matriarch.app.cli.inventory.VaultOptions;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.survey.InventorySource;
-import io.matriarch.orchestrator.survey.HostCommandOptions;
-import io.matriarch.orchestrator.inventory.InventoryParser;
-import io.matriarch.orchestrator.inventory.InventoryReading;
-import io.matriarch.orchestrator.variable.HostLookup;
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.HostAliases;
+import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.orchestrator.inventory.InventoryParser;
+import io.matriarch.orchestrator.inventory.InventoryReading;
+import io.matriarch.orchestrator.survey.HostCommandOptions;
+import io.matriarch.orchestrator.survey.InventorySource;
+import io.matriarch.orchestrator.variable.HostLookup;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

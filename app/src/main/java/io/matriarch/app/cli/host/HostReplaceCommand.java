@@ -1,19 +1,18 @@
 package io.matriarch.app.cli.host;
 
-
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.InventorySource;
+import io.matriarch.app.runtime.WallClock;
 import io.matriarch.orchestrator.prepare.Prepare;
-import io.matriarch.orchestrator.survey.HostSpec;
-import io.matriarch.orchestrator.survey.Topology;
 import io.matriarch.orchestrator.request.HostRequests;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.HostSpec;
+import io.matriarch.orchestrator.survey.InventorySource;
+import io.matriarch.orchestrator.survey.Topology;
 import io.matriarch.orchestrator.wire.HostsBody;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.NamedSetting;
-import io.matriarch.app.runtime.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.host;
 
-
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

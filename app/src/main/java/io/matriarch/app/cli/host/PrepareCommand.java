@@ -1,21 +1,20 @@
 package io.matriarch.app.cli.host;
 
-import io.matriarch.app.cli.shell.Subcommand;
-
 import io.matriarch.app.cli.handover.PatroniMembers;
 import io.matriarch.app.cli.inventory.CallerSecrets;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.DestroysText;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.survey.Finding;
-import io.matriarch.orchestrator.survey.InventorySource;
-import io.matriarch.orchestrator.prepare.Prepare;
+import io.matriarch.app.cli.shell.Subcommand;
+import io.matriarch.app.runtime.WallClock;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
+import io.matriarch.orchestrator.prepare.Prepare;
+import io.matriarch.orchestrator.survey.Finding;
+import io.matriarch.orchestrator.survey.InventorySource;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.wal.Destruction;
-import io.matriarch.app.runtime.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeMap;

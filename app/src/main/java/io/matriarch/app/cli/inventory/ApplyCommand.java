@@ -1,7 +1,5 @@
 package io.matriarch.app.cli.inventory;
 
-
-import io.matriarch.app.cli.shell.InstanceTable;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
@@ -9,12 +7,13 @@ import io.matriarch.app.cli.operation.OperationFollower;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Durations;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.InstanceTable;
 import io.matriarch.app.cli.shell.InterruptMessage;
 import io.matriarch.app.cli.shell.PlanText;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.orchestrator.request.ApplyRequest;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.ApplyBody;
-import io.matriarch.orchestrator.request.ApplyRequest;
 import io.matriarch.protocol.id.ClusterName;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,10 @@
 package io.matriarch.app.cli.inventory;
 
-
 import io.matriarch.app.cli.shell.DestroysText;
+import io.matriarch.core.text.Amounts;
+import io.matriarch.orchestrator.defaults.ClusterDefaults;
 import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.orchestrator.wire.ApplyBody.Notice;
-import io.matriarch.orchestrator.defaults.ClusterDefaults;
-import io.matriarch.core.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

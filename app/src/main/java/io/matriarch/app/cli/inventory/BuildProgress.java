@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.inventory;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
@@ -8,12 +7,12 @@ import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.orchestrator.wire.ClusterBody;
 import io.matriarch.orchestrator.wire.ContentsBody.ShortfallBody;
 import io.matriarch.orchestrator.wire.RowBody;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.inventory;
 
-
 import io.matriarch.orchestrator.wire.ContentsBody.ShortfallBody;
 import io.matriarch.orchestrator.wire.RowBody;
 import java.util.List;

@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.inventory;
 
-
 import io.matriarch.app.cli.shell.CliFailure;
-import io.matriarch.orchestrator.yaml.AnsibleVault;
-import io.matriarch.orchestrator.variable.InventoryError;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
+import io.matriarch.orchestrator.variable.HostLookup;
+import io.matriarch.orchestrator.variable.InventoryError;
+import io.matriarch.orchestrator.yaml.AnsibleVault;
 import io.matriarch.orchestrator.yaml.SecretReference;
 import io.matriarch.orchestrator.yaml.SecretSource;
-import io.matriarch.orchestrator.variable.HostLookup;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.inventory;
 
-
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.orchestrator.yaml.YamlReader;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.inventory;
 
-
 import io.matriarch.orchestrator.yaml.YamlNode;
 import io.matriarch.orchestrator.yaml.YamlNode.Mapping;
 import io.matriarch.orchestrator.yaml.YamlNode.Scalar;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.inventory;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.Query;
 import io.matriarch.app.cli.client.ServerClient;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.inventory;
 
-
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.job;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
@@ -14,10 +13,10 @@ import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Table;
-import io.matriarch.orchestrator.wire.AnswerBody;
-import io.matriarch.orchestrator.wire.WireJson;
-import io.matriarch.orchestrator.wire.BranchBody;
 import io.matriarch.orchestrator.request.JobRequests;
+import io.matriarch.orchestrator.wire.AnswerBody;
+import io.matriarch.orchestrator.wire.BranchBody;
+import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;

@@ -1,11 +1,10 @@
 package io.matriarch.app.cli.job;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.JobRequests;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.job;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;

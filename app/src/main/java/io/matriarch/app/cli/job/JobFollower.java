@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.job;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
@@ -9,6 +8,7 @@ import io.matriarch.app.cli.shell.EventPrinter;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.EventsBody;
@@ -18,7 +18,6 @@ import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,12 +95,18 @@ final class JobFollower {
     private void take(JsonNode node) {
         var event = EventBody.read(node).orElse(null);
         switch (event) {
-            case JobStarted started when started.operation().value().equals(operation) -> pending.addAll(started.instances());
+            case JobStarted started
+            when started.operation().value().equals(operation) -> pending.addAll(started.instances());
             case BranchOpened opened when opened.operation().value().equals(operation) -> pending.clear();
-            case JobEnded ended when ended.operation().value().equals(operation) -> {
+            case JobEnded ended
+            when ended.operation().value().equals(operation) -> {
                 pending.remove(ended.instance());
                 if (!ended.result().passed()) {
-                    failures.add("%s on %s: %s".formatted(ended.kind(), ended.instance(), ended.result().problem()));
+                    failures.add("%s on %s: %s"
+                            .formatted(
+                                    ended.kind(),
+                                    ended.instance(),
+                                    ended.result().problem()));
                 }
             }
             case null, default -> {

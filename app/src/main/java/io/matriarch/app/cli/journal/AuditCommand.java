@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.journal;
 
-
 import io.matriarch.app.cli.shell.CommandGroup;
 import io.matriarch.app.cli.shell.Shell;
 import picocli.CommandLine;

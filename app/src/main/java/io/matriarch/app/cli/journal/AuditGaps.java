@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.journal;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.orchestrator.wire.WireJson;

@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.journal;
 
-
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.secret.KeyTransfer;
-import io.matriarch.etcd.runtime.SecureRandoms;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.journal;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.operation;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.shell.DestroysText;
 import io.matriarch.app.cli.shell.EventPrinter;
@@ -10,8 +9,8 @@ import io.matriarch.orchestrator.explain.DestructionBody;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.WireJson;
-import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.event.RolloutEvents.ScheduleCreated;
+import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.wal.Destruction;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.operation;
 
-
 import picocli.CommandLine.Option;
 
 /** The option {@code --no-terminate} of the commands that stop a server as planned. */

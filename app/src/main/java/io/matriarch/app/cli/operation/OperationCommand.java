@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.operation;
 
-
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.Durations;

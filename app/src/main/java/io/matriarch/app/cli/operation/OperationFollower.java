@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.operation;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
@@ -10,13 +9,13 @@ import io.matriarch.app.cli.shell.EventPrinter;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.EventsBody;
 import io.matriarch.orchestrator.wire.OperationsBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,15 +1,14 @@
 package io.matriarch.app.cli.operation;
 
-
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.OperationsBody;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.operation;
 
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.operation;
 
-
 import io.matriarch.orchestrator.request.DueTimes;
 import java.time.Instant;
 import java.util.Optional;

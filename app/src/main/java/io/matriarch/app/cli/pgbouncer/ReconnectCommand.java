@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.pgbouncer;
 
-
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.ReconnectionBody;
 import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.wire.ReconnectionBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.rollout;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.MaintenanceOutput;
@@ -9,9 +8,9 @@ import io.matriarch.app.cli.operation.OperationCommand;
 import io.matriarch.app.cli.operation.StartTime;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.NoBody;
 import io.matriarch.orchestrator.request.RestartRequest;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import java.time.Duration;

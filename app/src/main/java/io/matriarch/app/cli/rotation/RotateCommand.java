@@ -1,12 +1,11 @@
 package io.matriarch.app.cli.rotation;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationCommand;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import java.io.Serial;
 
 /** An expected failure of a command: a message for stderr and an exit code, without a stack trace. */

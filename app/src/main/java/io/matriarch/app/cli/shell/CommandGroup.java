@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

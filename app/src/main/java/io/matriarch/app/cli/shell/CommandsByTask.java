@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import io.matriarch.orchestrator.explain.DestructionBody;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import java.time.Duration;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;

@@ -1,11 +1,10 @@
 package io.matriarch.app.cli.shell;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
-import io.matriarch.orchestrator.wire.EventBody;
-import io.matriarch.persistence.serialization.AttributedEvent;
 import io.matriarch.orchestrator.event.EventNarrator;
 import io.matriarch.orchestrator.event.EventSentences;
+import io.matriarch.orchestrator.wire.EventBody;
+import io.matriarch.persistence.serialization.AttributedEvent;
 import java.util.List;
 
 /** Prints one line for each event, with a decision's evidence indented below it. */

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 public final class ExitCode {
 
     public static final int DONE = 0;

@@ -1,8 +1,7 @@
 package io.matriarch.app.cli.shell;
 
-
-import io.matriarch.orchestrator.wire.RowBody;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.orchestrator.wire.RowBody;
 import java.util.List;
 
 /** The table of instances that {@code list} prints. */

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import java.util.function.Supplier;
 
 /** The message on Ctrl-C, which says that the operation continues on the server. */

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.orchestrator.wire.WireJson;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import io.matriarch.orchestrator.explain.PlanBody;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.matriarch.app.cli.shell;
 
-
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;

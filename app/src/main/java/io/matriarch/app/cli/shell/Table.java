@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

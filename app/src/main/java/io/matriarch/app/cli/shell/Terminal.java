@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import io.matriarch.orchestrator.explain.TimeArguments;
 import java.time.Instant;
 import picocli.CommandLine.ITypeConverter;

@@ -1,5 +1,11 @@
 package io.matriarch.app.cli.simulator;
 
+import io.matriarch.app.cli.shell.Subcommand;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.orchestrator.ssh.SshSettings;
+import io.matriarch.simulator.calibration.CalibrationFile;
+import io.matriarch.simulator.calibration.CalibrationFile.Entry;
 import io.matriarch.simulator.measurement.Bench;
 import io.matriarch.simulator.measurement.DiskMeasurement;
 import io.matriarch.simulator.measurement.EtcdMeasurement;
@@ -7,13 +13,6 @@ import io.matriarch.simulator.measurement.MeasurementFailure;
 import io.matriarch.simulator.measurement.PostgresMeasurement;
 import io.matriarch.simulator.measurement.Samples;
 import io.matriarch.simulator.measurement.SshMeasurement;
-
-import io.matriarch.app.cli.shell.Subcommand;
-import io.matriarch.etcd.runtime.Pause;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.simulator.calibration.CalibrationFile;
-import io.matriarch.simulator.calibration.CalibrationFile.Entry;
-import io.matriarch.orchestrator.ssh.SshSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.simulator;
 
-
 import io.matriarch.app.cli.Main;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.simulator.calibration.Calibration;
@@ -10,8 +9,8 @@ import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.mutant.MutantScenarios;
 import io.matriarch.simulator.mutant.Mutants;
 import io.matriarch.simulator.run.ExemptionBudget;
-import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.run.MutantRows;
+import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.io.IOException;
 import java.nio.file.Path;

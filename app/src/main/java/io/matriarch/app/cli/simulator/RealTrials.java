@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.simulator;
 
-
 import io.matriarch.simulator.runtime.AkkaRuntime;
 import io.matriarch.simulator.trial.Trial;
 import io.matriarch.simulator.trial.TrialRunner;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.simulator;
 
-
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.determinism.DigestOutput;
@@ -19,13 +18,13 @@ import io.matriarch.simulator.run.Console;
 import io.matriarch.simulator.run.CorpusRun;
 import io.matriarch.simulator.run.Failures;
 import io.matriarch.simulator.run.Gate;
-import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.run.LiveRun;
 import io.matriarch.simulator.run.OneTrial;
 import io.matriarch.simulator.run.ReportFiles;
+import io.matriarch.simulator.run.RunOptions;
 import io.matriarch.simulator.run.SeedRun;
 import io.matriarch.simulator.run.SelfTests;
-import io.matriarch.simulator.run.RunOptions;
+import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.settings.CustomSettings;
 import io.matriarch.simulator.settings.SettingsFile;
 import io.matriarch.simulator.settings.SettingsReading;
@@ -255,7 +254,8 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         if (replay != null) {
             var seed = seed("--replay", replay);
             try (var runner = laboratory.get().runners().get()) {
-                DigestOutput.happenings(runner, setup.settings(), setup.settings().draw(setup.profile(), seed), seed, out);
+                DigestOutput.happenings(
+                        runner, setup.settings(), setup.settings().draw(setup.profile(), seed), seed, out);
             }
             return Outcome.PASSED.exitCode();
         }

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.site;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
@@ -197,10 +196,11 @@ abstract class SiteChangeCommand extends PlannedCommand {
         } else if (noWait) {
             status = "started";
         } else {
-            status = InterruptMessage.during(shell(), "the operation continues on the server; see matriarch operations", () -> {
-                follow(follower);
-                return "completed";
-            });
+            status = InterruptMessage.during(
+                    shell(), "the operation continues on the server; see matriarch operations", () -> {
+                        follow(follower);
+                        return "completed";
+                    });
         }
         return new Result(
                 cluster().value(),

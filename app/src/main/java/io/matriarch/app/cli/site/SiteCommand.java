@@ -1,24 +1,23 @@
 package io.matriarch.app.cli.site;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.NoTerminate;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.CommandGroup;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.DryRunRequest;
+import io.matriarch.orchestrator.request.SiteRequests;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.SiteBody;
-import io.matriarch.orchestrator.request.SiteRequests;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
 import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.id.ClusterName;
-import io.matriarch.protocol.wal.Rebuild;
 import io.matriarch.protocol.site.SiteRole;
+import io.matriarch.protocol.wal.Rebuild;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

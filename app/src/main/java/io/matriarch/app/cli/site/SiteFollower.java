@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.site;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.client.Paths;
@@ -10,6 +9,7 @@ import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.EventPrinter;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.EventsBody;
@@ -19,7 +19,6 @@ import io.matriarch.protocol.event.SiteEvents.SiteSwitchAdvanced;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.site.SiteToken;
-import io.matriarch.core.text.Amounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

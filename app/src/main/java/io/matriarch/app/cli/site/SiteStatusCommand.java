@@ -1,16 +1,15 @@
 package io.matriarch.app.cli.site;
 
-
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.SiteBody;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.site.SiteRole;
-import io.matriarch.core.text.Amounts;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

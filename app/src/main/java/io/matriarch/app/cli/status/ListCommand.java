@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.status;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.matriarch.app.cli.shell.InstanceTable;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.InstanceTable;
 import io.matriarch.app.cli.shell.OutputOption;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.wire.ClusterBody;

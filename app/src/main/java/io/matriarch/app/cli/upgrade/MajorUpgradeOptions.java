@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.upgrade;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.NoTerminate;
 import io.matriarch.app.cli.shell.CliFailure;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.MajorUpgradeRequest;
 import io.matriarch.orchestrator.request.NoBody;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.ArrayList;

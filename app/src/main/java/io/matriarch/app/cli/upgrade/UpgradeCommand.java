@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.upgrade;
 
-
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.MaintenanceOutput;
@@ -10,8 +9,8 @@ import io.matriarch.app.cli.operation.StartTime;
 import io.matriarch.app.cli.rollout.RestartCommand;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.request.MinorUpgradeRequest;
+import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.time.Duration;
 import java.util.Optional;

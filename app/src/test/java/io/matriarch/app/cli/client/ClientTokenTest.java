@@ -1,14 +1,13 @@
 package io.matriarch.app.cli.client;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.config.ConfigLoader;
 import io.matriarch.orchestrator.config.ConfigReading;
 import io.matriarch.orchestrator.config.ConfigWarnings;
-import io.matriarch.etcd.runtime.Sleeper;
-import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.operation;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.event.EtcdEvents.EtcdMoveEnded;

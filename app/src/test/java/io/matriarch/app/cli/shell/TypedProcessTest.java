@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.shell;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 

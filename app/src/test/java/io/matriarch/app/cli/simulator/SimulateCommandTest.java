@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.simulator;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,8 +10,8 @@ import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.invariant.Invariant;
-import io.matriarch.simulator.report.SyntheticTrials;
 import io.matriarch.simulator.report.Report;
+import io.matriarch.simulator.report.SyntheticTrials;
 import io.matriarch.simulator.run.ExemptionBudget;
 import io.matriarch.simulator.run.TrialEnvironment;
 import io.matriarch.simulator.sla.Outage;
@@ -135,7 +134,15 @@ class SimulateCommandTest {
     @Test
     void runsTheCorpus() {
         var plain = StoredPlan.of(17, new FaultPlan(3, List.of()));
-        var plan = new StoredPlan(Optional.of("two-leaders"), Optional.of("once there were two"), plain.profile(), plain.seed(), plain.rto(), plain.rpoBytes(), plain.plan(), plain.workload());
+        var plan = new StoredPlan(
+                Optional.of("two-leaders"),
+                Optional.of("once there were two"),
+                plain.profile(),
+                plain.seed(),
+                plain.rto(),
+                plain.rpoBytes(),
+                plain.plan(),
+                plain.workload());
         corpus.add(plan);
         assertThat(simulate("--corpus")).isZero();
         assertThat(out).contains("PASS: 1 plan, 0 failed");

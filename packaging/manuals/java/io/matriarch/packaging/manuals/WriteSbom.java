@@ -1,4 +1,4 @@
-package io.matriarch.packaging;
+package io.matriarch.packaging.manuals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;

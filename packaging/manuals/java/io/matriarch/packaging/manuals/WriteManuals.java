@@ -1,4 +1,4 @@
-package io.matriarch.packaging;
+package io.matriarch.packaging.manuals;
 
 import static java.util.Objects.requireNonNull;
 
