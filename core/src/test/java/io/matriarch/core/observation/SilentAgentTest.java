@@ -103,7 +103,7 @@ class SilentAgentTest {
     void aQuorumPrimaryWithoutAnAgentIsReplacedAfterPgRtoLessAPromotion() {
         var scene = expired(aQuorumCluster().agentVanishes(1));
         assertThat(streaming(scene, 9)).isEqualTo("standby-still-receives");
-        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+        assertThat(streaming(scene, 1)).isEqualTo("Detach");
     }
 
     @Test
@@ -118,7 +118,7 @@ class SilentAgentTest {
         assertThat(probed(scene, 5, Result.ACCEPTED)).isEqualTo("leader-slow");
         assertThat(probed(scene, 13, Result.ACCEPTED)).isEqualTo("leader-slow");
         assertThat(streaming(scene, 1)).isEqualTo("standby-still-receives");
-        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+        assertThat(streaming(scene, 1)).isEqualTo("Detach");
     }
 
     @ParameterizedTest
@@ -131,7 +131,7 @@ class SilentAgentTest {
         scene.report(1, hasSeenServer ? running : PostgresReport.of(ServerState.UNKNOWN), Optional.empty());
 
         assertThat(streaming(scene, 1)).isEqualTo("leader-unhealthy");
-        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+        assertThat(streaming(scene, 1)).isEqualTo("Detach");
     }
 
     @Test
@@ -142,7 +142,7 @@ class SilentAgentTest {
         scene.attached(1).after(ofSeconds(5)).report(1, running, Optional.empty());
 
         assertThat(streaming(scene, 1)).isEqualTo("leader-unhealthy");
-        assertThat(streaming(scene, 1)).isEqualTo("Revoke");
+        assertThat(streaming(scene, 1)).isEqualTo("Detach");
     }
 
     @Test
