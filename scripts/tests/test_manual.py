@@ -61,8 +61,8 @@ class ManualTest(unittest.TestCase):
         self.assertCountEqual(listed, [page.name for page in DOCS.glob("*.md")])
 
     def test_the_index_has_every_decision_record(self) -> None:
-        index = read(DOCS / "ARCHITECTURE.md").partition("\n### Decision records\n")[2]
-        self.assertEqual([each.name for each in DOCS.glob("adr/*.md") if f"(adr/{each.name})" not in index], [])
+        index = read(DOCS / "adr" / "README.md")
+        self.assertEqual([each.name for each in DOCS.glob("adr/0*.md") if f"({each.name})" not in index], [])
 
     def test_no_page_has_an_anchor_twice(self) -> None:
         for page in DOCS.glob("*.md"):
