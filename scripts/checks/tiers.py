@@ -12,25 +12,27 @@ UPGRADE = "UpgradeSystemIT"
 ON_DEBIAN_13 = ("GettingStartedSystemIT", "PackageSystemIT")
 ON_DEBIAN_UNSTABLE = "NewestProgramsSystemIT"
 EVERYTHING = "*"
-FAILOVER = "failover lease sync deadman watchdog.c fence leading rejoin"
+FAILOVER = "failover leadership observation rules etcd lease sync watchdog watchdog.c fence rejoin"
+SIDECARS = "sidecar supervisor haproxy pgbouncer exporter vip"
+INVENTORY = "inventory settings variable defaults yaml"
 
 # Each with the directories and files of its feature. A feature has the same package name in every module.
 FIRST_TIER_TESTS = {
     "PackageSystemIT": "packaging pom.xml package launch.sh install.md",
-    "GettingStartedSystemIT": "packaging host ssh inventory getting-started.md etcd.md",
-    "AccessSystemIT": "access sidecar catalog login",
+    "GettingStartedSystemIT": f"packaging host prepare survey ssh {INVENTORY} getting-started.md etcd.md",
+    "AccessSystemIT": f"access catalog login {SIDECARS}",
     "AdoptSystemIT": "handover patroni",
     "BackupsSystemIT": "backup backrest restore recovery repository job",
     "CatalogSystemIT": "catalog",
     "DamagedStorageSystemIT": "wal rejoin discard",
-    "DriversSystemIT": "sidecar service switchover drain services.md",
-    "HostMaintenanceSystemIT": "host",
+    "DriversSystemIT": f"service switchover drain services.md {SIDECARS}",
+    "HostMaintenanceSystemIT": "host prepare survey",
     "MajorUpgradeSystemIT": "upgrade",
-    "SessionPoolingSystemIT": "sidecar service drain",
+    "SessionPoolingSystemIT": f"service drain {SIDECARS}",
     "SeveralOrchestratorsSystemIT": "sharding journal actor",
     "SiteSwitchSystemIT": "site",
     "TlsSystemIT": "tls secret pem",
-    "WithoutMatriarchSystemIT": f"sidecar rest {FAILOVER}",
+    "WithoutMatriarchSystemIT": f"rest {SIDECARS} {FAILOVER}",
     "WithoutOrchestratorSystemIT": f"decider {FAILOVER}",
 }
 
@@ -72,7 +74,7 @@ def system_step(test: str) -> Step:
 
 
 def matrix_step(version: int) -> Step:
-    feature = "postgres" if version in (14, 18) else ""
+    feature = "postgres postmaster server sql parameter wal slot rejoin" if version in (14, 18) else ""
     # One test is of the slot synchronization that PostgreSQL has from version 17 on.
     return Step(f"matrix:{version}", f"./dev matrix {version}", feature, True, may_skip=int(version < 17))
 
@@ -83,18 +85,18 @@ def all_steps(results: Path) -> list[Step]:
     in_debian_13 = f"{debian_13} scripts/test-hosts exec"
     seeds = f"env PYTHONPATH=scripts /usr/bin/python3 -B -m checks.seeds {shlex.quote(str(results / 'seeds'))}"
     dockerfile = """eval "$(sed -n 's/^RUN //p' Dockerfile)"; ./matriarch demo --once"""
-    upgrade = f"protocol persistence ssh node deadman watchdog.c {UPGRADE}.java"
+    upgrade = f"protocol persistence ssh node deadman watchdog watchdog.c {UPGRADE}.java"
     steps = [
         Step("ci", "env CI=1 .ci/run", EVERYTHING),
         Step("gate", "./dev sim", "src pom.xml", is_timed=False),
         Step("gate:leases", "./dev test unit -Dtest=OtherLeasesTest", "src pom.xml", is_timed=False),
-        Step("mutants", "./matriarch simulate --mutants", "invariant mutant trial corpus", is_timed=False),
+        Step("mutants", "./matriarch simulate --mutants", "simulator", is_timed=False),
         Step("seeds", seeds, "known-bugs", is_timed=False),
         Step("upgrade", f"./dev system {UPGRADE}#fromTheLastRelease", upgrade, True),
         *(system_step(test) for test in long_tests() if test != IN_CI),
         *map(matrix_step, range(14, 19)),
-        Step("console", "./dev console", "console http"),
-        Step("soak", "./dev soak --minutes 2 --faults 2 --scale 5", f"agent cluster soak {FAILOVER}"),
+        Step("console", "./dev console", "console http route wire request"),
+        Step("soak", "./dev soak --minutes 2 --faults 2 --scale 5", f"agent core cluster soak {FAILOVER}"),
         Step("stores", "./dev stores", has_reports=True),
         Step("years", "bench/years --runs 1"),
         Step("debian13:demo", f"{in_debian_13} sh -ec {shlex.quote(dockerfile)}"),
