@@ -83,16 +83,11 @@ import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeEnded;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStepEnded;
-import io.matriarch.protocol.evidence.CandidateVerdict;
-import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
-import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.leadership.FailoverBlockedReason;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.LeadershipChange;
-import io.matriarch.protocol.leadership.SharedWal;
 import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.leadership.SyncPolicy;
@@ -105,7 +100,6 @@ import io.matriarch.protocol.value.RecordedTimes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** How each event changes the state. Total: an event that does not fit the state changes nothing, and never throws. */
@@ -127,10 +121,8 @@ final class Evolution {
                 state.toBuilder()
                         .with(e.instance().id(), instance -> instance.withSpec(e.instance()))
                         .build();
-            case BootstrapStarted e ->
-                begin(state, new LeadershipChange.Bootstrap(e.operation(), e.epoch(), e.leader(), e.at()));
-            case BootstrapCompleted e ->
-                lead(state.toBuilder().system(e.system()).build(), e.epoch(), e.leader(), e.timeline(), e.at());
+            case BootstrapStarted e -> LeadershipEvolution.on(state, e);
+            case BootstrapCompleted e -> LeadershipEvolution.on(state, e);
             case InstanceJoined e -> become(IntegrityEvolution.on(state, e), e.instance(), Membership.JOINED, e.at());
             case InstanceHealthChanged e ->
                 state.toBuilder()
@@ -203,49 +195,18 @@ final class Evolution {
                 state.toBuilder()
                         .blocked(new FailoverBlockedReason(e.code(), e.reason(), e.at()))
                         .build();
-            case RevocationStarted e ->
-                begin(
-                        state,
-                        new LeadershipChange.Revocation(
-                                e.operation(),
-                                e.epoch(),
-                                e.from(),
-                                e.standbys(),
-                                e.recordedAt(),
-                                e.failedAt(),
-                                e.suspectedAt(),
-                                e.candidate(),
-                                e.at()));
-            case RevocationAbandoned e -> onRevocationAbandoned(state, e);
-            case FailoverStarted e when isUnfinished(state, e.operation()) -> onFailoverStarted(finish(state), e);
-            case FailoverStarted e -> onFailoverStarted(state, e);
-            case LeaderPromoted e when isUnfinished(state, e.operation()) -> onPromotedAgain(state, e);
-            case LeaderPromoted e ->
-                lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at()).toBuilder()
-                        .unfinished(state.change())
-                        .build();
-            case FailoverCompleted e ->
-                isUnfinished(state, e.operation())
-                        ? finish(state)
-                        : lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at());
-            case FailoverAbandoned e ->
-                isUnfinished(state, e.operation())
-                        ? finish(state)
-                        : onFailoverAbandoned(IntegrityEvolution.on(state, e), e);
+            case RevocationStarted e -> LeadershipEvolution.on(state, e);
+            case RevocationAbandoned e -> LeadershipEvolution.on(state, e);
+            case FailoverStarted e -> LeadershipEvolution.on(state, e);
+            case LeaderPromoted e -> LeadershipEvolution.on(state, e);
+            case FailoverCompleted e -> LeadershipEvolution.on(state, e);
+            case FailoverAbandoned e -> LeadershipEvolution.on(state, e);
             case StandbySetChosen e -> state.toBuilder().standbys(e.standbys()).build();
-            case SwitchoverStarted e ->
-                begin(
-                        IntegrityEvolution.on(state, e).toBuilder()
-                                .rollout(rollout -> rollout.withStep(e.from(), e.operation(), e.at()))
-                                .build(),
-                        LeadershipChange.Switchover.begun(e.operation(), e.epoch(), e.from(), e.to(), e.at()));
-            case SwitchoverPrepared e -> withSwitchover(state, e.operation(), s -> s.prepared(e.at()));
-            case SwitchoverLeaderStopped e ->
-                withSwitchover(
-                        state, e.operation(), s -> s.stopped(new LeadershipChange.StoppedAt(e.endOfWal(), e.at())));
-            case SwitchoverCompleted e ->
-                lead(withStandbysOf(state, e.leader()), e.epoch(), e.leader(), e.timeline(), e.at());
-            case SwitchoverAbandoned e -> endChange(withFailure(state, e.operation(), e.reason()), e.operation());
+            case SwitchoverStarted e -> LeadershipEvolution.on(state, e);
+            case SwitchoverPrepared e -> LeadershipEvolution.on(state, e);
+            case SwitchoverLeaderStopped e -> LeadershipEvolution.on(state, e);
+            case SwitchoverCompleted e -> LeadershipEvolution.on(state, e);
+            case SwitchoverAbandoned e -> LeadershipEvolution.on(state, e);
             case InstanceTaskStarted e -> onTaskStarted(state, e);
             case InstanceTaskCompleted e -> endTask(state, e.instance(), e.operation());
             case InstanceTaskFailed e ->
@@ -286,7 +247,7 @@ final class Evolution {
             case SiteSwitchEnded _ ->
                 state.toBuilder().siteSwitch(Optional.empty()).build();
             case SiteRoleChanged e -> onSiteRoleChanged(state, e);
-            case PromotionStarted e -> onPromotionStarted(state, e);
+            case PromotionStarted e -> LeadershipEvolution.on(state, e);
             case ClusterPaused e ->
                 state.toBuilder()
                         .paused(true)
@@ -367,25 +328,6 @@ final class Evolution {
                 .build();
     }
 
-    private static ClusterState onPromotionStarted(ClusterState state, PromotionStarted e) {
-        return begin(
-                state.toBuilder().upstream(Optional.empty()).build(),
-                new LeadershipChange.Failover(
-                        e.operation(),
-                        e.epoch(),
-                        state.leader().map(Leadership::instance),
-                        e.leader(),
-                        e.at(),
-                        e.at(),
-                        e.at(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.of(e.from())));
-    }
-
     private static ClusterState onSiteRoleChanged(ClusterState state, SiteRoleChanged e) {
         var settings = SitePair.recording(state.settings(), e.record());
         return state.toBuilder()
@@ -400,105 +342,6 @@ final class Evolution {
                 .build();
     }
 
-    /** A restore has prepared its data by then, so only the change of primary is left. */
-    private static ClusterState onFailoverStarted(ClusterState state, FailoverStarted e) {
-        var free = e.restored().isPresent() ? endTask(state, e.to(), e.operation()) : state;
-        return begin(
-                free.toBuilder().standbys(e.standbys().orElse(StandbySet.NONE)).build(),
-                new LeadershipChange.Failover(
-                        e.operation(),
-                        e.epoch(),
-                        e.from(),
-                        e.to(),
-                        e.failedAt(),
-                        e.suspectedAt(),
-                        e.at(),
-                        e.revokedAt(),
-                        e.restored(),
-                        e.shared(),
-                        inherited(state, e),
-                        e.affirmedAt()));
-    }
-
-    /**
-     * The candidate's position on the old primary's timeline. If it is on a timeline of its own already, the fork point
-     * is unknown.
-     */
-    private static Optional<Lsn> inherited(ClusterState state, FailoverStarted e) {
-        if (e.restored().isPresent() || state.leader().isEmpty()) {
-            return Optional.empty();
-        }
-        var leader = state.leader().get();
-        return e.to().equals(leader.instance())
-                ? e.shared().map(SharedWal::end).or(leader::begins)
-                : e.candidates().stream()
-                        .filter(verdict -> verdict.instance().equals(e.to()))
-                        .filter(verdict -> verdict.timeline()
-                                .filter(leader.timeline()::equals)
-                                .isPresent())
-                        .findFirst()
-                        .flatMap(CandidateVerdict::received);
-    }
-
-    /** No standby can be promoted, so the old primary may be tried again although it has failed before. */
-    private static ClusterState onRevocationAbandoned(ClusterState state, RevocationAbandoned e) {
-        return state.change()
-                .filter(isOperation(e.operation()))
-                .map(change -> state.toBuilder()
-                        .endChange()
-                        .allowRetry(change.subject())
-                        .build())
-                .orElse(state);
-    }
-
-    private static boolean isUnfinished(ClusterState state, OperationId failover) {
-        return state.leader()
-                .flatMap(Leadership::unfinished)
-                .filter(isOperation(failover))
-                .isPresent();
-    }
-
-    /** An orchestrator and the agent that took over may both have recorded a promotion, and only one may have heard its timeline. */
-    private static ClusterState onPromotedAgain(ClusterState state, LeaderPromoted e) {
-        var leader = state.leader().orElseThrow();
-        return e.timeline().compareTo(leader.timeline()) <= 0
-                ? state
-                : state.toBuilder().leader(leader.withTimeline(e.timeline())).build();
-    }
-
-    private static ClusterState finish(ClusterState state) {
-        return state.toBuilder().unfinished(Optional.empty()).build();
-    }
-
-    private static ClusterState onFailoverAbandoned(ClusterState state, FailoverAbandoned e) {
-        return state.change().filter(isOperation(e.operation())).isPresent()
-                ? state.toBuilder().endChange().promotionFailed(e.candidate()).build()
-                : state;
-    }
-
-    private static ClusterState withSwitchover(
-            ClusterState state, OperationId operation, UnaryOperator<LeadershipChange.Switchover> step) {
-        return state.change()
-                .filter(isOperation(operation))
-                .map(change -> switch (change) {
-                    case LeadershipChange.Switchover s ->
-                        state.toBuilder().begin(step.apply(s)).build();
-                    case LeadershipChange.Bootstrap b -> state;
-                    case LeadershipChange.Revocation r -> state;
-                    case LeadershipChange.Failover f -> state;
-                })
-                .orElse(state);
-    }
-
-    private static ClusterState withStandbysOf(ClusterState state, InstanceId next) {
-        return state.isQuorum() && state.leader().isPresent()
-                ? state.toBuilder()
-                        .standbys(Zones.of(state)
-                                .afterSwitchover(state.leader().get().instance(), next))
-                        .build()
-                : state;
-    }
-
     private static ClusterState onRemovalStarted(ClusterState state, ClusterRemovalStarted e) {
         return state.toBuilder()
                 .lifecycle(Lifecycle.LEAVING)
@@ -510,49 +353,6 @@ final class Evolution {
                 .endSuspicion()
                 .removal(new Removal(e.operation(), e.deleteData(), e.at()))
                 .build();
-    }
-
-    private static ClusterState begin(ClusterState state, LeadershipChange change) {
-        return state.toBuilder().begin(change).build();
-    }
-
-    private static ClusterState lead(
-            ClusterState state, Epoch epoch, InstanceId leader, Timeline timeline, Instant at) {
-        var next = state.toBuilder()
-                .endChange()
-                .endSuspicion()
-                .epoch(epoch)
-                .leader(new Leadership(
-                        leader, epoch, timeline, at, state.change().flatMap(LeadershipChange::inherited)))
-                .with(leader, instance -> instance.become(Membership.JOINED, at));
-        state.leader()
-                .map(Leadership::instance)
-                .filter(old -> !old.equals(leader))
-                .ifPresent(old -> next.with(old, instance -> instance.become(Membership.LOST, at)));
-        return next.build();
-    }
-
-    /** Only the new primary has the restored data, so the others are no candidates until they have rejoined. */
-    private static ClusterState afterRestore(ClusterState state, Instant at) {
-        var restored = state.change()
-                .filter(change -> change instanceof LeadershipChange.Failover failover
-                        && failover.restored().isPresent())
-                .isPresent();
-        var next = state.toBuilder();
-        if (restored) {
-            state.instances().keySet().forEach(id -> next.with(id, instance -> instance.become(Membership.LOST, at)));
-        }
-        return next.build();
-    }
-
-    private static ClusterState endChange(ClusterState state, OperationId operation) {
-        return state.change().filter(isOperation(operation)).isPresent()
-                ? state.toBuilder().endChange().build()
-                : state;
-    }
-
-    private static Predicate<LeadershipChange> isOperation(OperationId operation) {
-        return change -> change.operation().equals(operation);
     }
 
     private static ClusterState become(ClusterState state, InstanceId id, Membership membership, Instant at) {
@@ -573,7 +373,7 @@ final class Evolution {
                 : next;
     }
 
-    private static ClusterState withFailure(ClusterState state, OperationId operation, String reason) {
+    static ClusterState withFailure(ClusterState state, OperationId operation, String reason) {
         return state.toBuilder()
                 .rollout(rollout -> rollout.withFailedStep(operation, reason))
                 .build();
@@ -595,7 +395,7 @@ final class Evolution {
         return state.toBuilder().with(id, instance -> instance.begin(task)).build();
     }
 
-    private static ClusterState endTask(ClusterState state, InstanceId id, OperationId operation) {
+    static ClusterState endTask(ClusterState state, InstanceId id, OperationId operation) {
         return state.toBuilder()
                 .with(
                         id,
