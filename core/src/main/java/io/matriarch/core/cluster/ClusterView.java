@@ -28,13 +28,14 @@ import java.util.TreeMap;
  * @param parameters how each running server has applied the declared parameters
  * @param live absent in a view that no actor has made
  */
+@Withers
 public record ClusterView(
         ClusterState state,
         long sequence,
         List<Row> rows,
         SortedMap<InstanceId, ArchiveReport> archives,
         SortedMap<InstanceId, ParameterReport> parameters,
-        Optional<LiveInputs> live) {
+        Optional<LiveInputs> live) implements ClusterViewBuilder.With {
 
     public ClusterView {
         rows = List.copyOf(rows);
@@ -42,19 +43,9 @@ public record ClusterView(
         parameters = Collections.unmodifiableSortedMap(new TreeMap<>(parameters));
     }
 
-    /** Without live inputs. */
-    public ClusterView(
-            ClusterState state,
-            long sequence,
-            List<Row> rows,
-            SortedMap<InstanceId, ArchiveReport> archives,
-            SortedMap<InstanceId, ParameterReport> parameters) {
-        this(state, sequence, rows, archives, parameters, Optional.empty());
-    }
-
     /** Without backups and parameter reports. */
     public ClusterView(ClusterState state, long sequence, List<Row> rows) {
-        this(state, sequence, rows, new TreeMap<>(), new TreeMap<>());
+        this(state, sequence, rows, new TreeMap<>(), new TreeMap<>(), Optional.empty());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.matriarch.core.decision;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -27,6 +28,7 @@ public sealed interface CommandAnswer {
      * @param warning what the caller might expect and does not get
      * @param destroys what the command would destroy; present only in the answer to a dry run
      */
+    @Withers
     record Accepted(
             Optional<OperationId> operation,
             List<Recorded> events,
@@ -34,30 +36,14 @@ public sealed interface CommandAnswer {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> warning,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Destruction>> destroys,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Plan> plan)
-            implements CommandAnswer {
+            implements CommandAnswer, CommandAnswerAcceptedBuilder.With {
         public Accepted {
             events = List.copyOf(events);
         }
 
-        /** Without a plan. */
-        public Accepted(
-                Optional<OperationId> operation,
-                List<Recorded> events,
-                long sequence,
-                Optional<String> warning,
-                Optional<List<Destruction>> destroys) {
-            this(operation, events, sequence, warning, destroys, Optional.empty());
-        }
-
-        /** For a command that is not a dry run. */
-        public Accepted(
-                Optional<OperationId> operation, List<Recorded> events, long sequence, Optional<String> warning) {
-            this(operation, events, sequence, warning, Optional.empty());
-        }
-
         /** Without a warning. */
         public Accepted(Optional<OperationId> operation, List<Recorded> events, long sequence) {
-            this(operation, events, sequence, Optional.empty());
+            this(operation, events, sequence, Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /** With {@code events} numbered so that the last has {@code sequence}. */
@@ -74,7 +60,7 @@ public sealed interface CommandAnswer {
 
         /** The same with a warning. */
         public Accepted warning(String text) {
-            return new Accepted(operation, events, sequence, Optional.of(text), destroys, plan);
+            return withWarning(Optional.of(text));
         }
 
         /**
@@ -82,13 +68,7 @@ public sealed interface CommandAnswer {
          * fields.
          */
         public Accepted planned(Plan made, boolean dryRun) {
-            return new Accepted(
-                    operation,
-                    events,
-                    sequence,
-                    made.warnings().stream().reduce("%s; %s"::formatted),
-                    Optional.of(made.destroys()).filter(_ -> dryRun),
-                    Optional.of(made));
+            return with().warning(made.warnings().stream().reduce("%s; %s"::formatted)).destroys(Optional.of(made.destroys()).filter(_ -> dryRun)).plan(Optional.of(made)).build();
         }
     }
 

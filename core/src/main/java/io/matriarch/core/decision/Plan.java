@@ -1,5 +1,6 @@
 package io.matriarch.core.decision;
 
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.wal.Destruction;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param protection what guards the data afterwards
  * @param harms why an operator is asked first
  */
+@Withers
 public record Plan(
         ClusterName cluster,
         String command,
@@ -23,7 +25,7 @@ public record Plan(
         List<Destruction> destroys,
         List<String> protection,
         List<String> warnings,
-        List<Harm> harms) {
+        List<Harm> harms) implements PlanBuilder.With {
 
     /** Stands in for one that could not be made. */
     public static Plan empty(ClusterName cluster, String command) {
@@ -34,15 +36,7 @@ public record Plan(
     public Plan with(List<String> moreSteps, List<Destruction> moreDestroys, List<String> moreWarnings) {
         var moreHarms =
                 moreDestroys.stream().flatMap(one -> Harm.of(one).stream()).toList();
-        return new Plan(
-                cluster,
-                command,
-                both(steps, moreSteps),
-                clients,
-                both(destroys, moreDestroys),
-                protection,
-                both(warnings, moreWarnings),
-                both(harms, moreHarms));
+        return with().steps(both(steps, moreSteps)).destroys(both(destroys, moreDestroys)).warnings(both(warnings, moreWarnings)).harms(both(harms, moreHarms)).build();
     }
 
     /** Refuses a plan with a harm whose id is not among {@code agreed}. */

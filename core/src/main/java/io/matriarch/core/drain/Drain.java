@@ -137,23 +137,13 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     /** Replaces the phase of {@code usual} while the operation prewarms or drains. */
     public Operation.Progress shownIn(Operation.Progress usual) {
         if (isIn(Phase.PREWARMING)) {
-            return new Operation.Progress(
-                    "prewarming",
-                    usual.since(),
-                    "the successor to read the hot blocks of " + instance,
-                    usual.deadline(),
-                    usual.atDeadline());
+            return usual.with().phase("prewarming").waitsFor("the successor to read the hot blocks of " + instance).build();
         }
         if (isNeeded() && !replaying().isEmpty()) {
-            return new Operation.Progress(
-                    usual.phase(),
-                    usual.since(),
-                    "WAL replay on " + MemberNames.names(replaying()),
-                    usual.deadline(),
-                    usual.atDeadline());
+            return usual.withWaitsFor("WAL replay on " + MemberNames.names(replaying()));
         }
         return isIn(Phase.DRAINING)
-                ? new Operation.Progress("draining", usual.since(), waitsFor(), usual.deadline(), usual.atDeadline())
+                ? usual.with().phase("draining").waitsFor(waitsFor()).build()
                 : usual;
     }
 

@@ -225,7 +225,7 @@ public final class JournalRecovery {
             if (state.instance(member.instance()).isEmpty()) {
                 var role = member.declared().orElse(DeclaredRole.REPLICA);
                 events.add(new InstanceAdded(
-                        new InstanceSpec(member.instance(), member.address(), role, member.tags()), now));
+                        new InstanceSpec(member.instance(), member.address(), role).withTags(member.tags()), now));
             }
         }
         return events;

@@ -1,5 +1,6 @@
 package io.matriarch.core.observation;
 
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
@@ -55,6 +56,7 @@ public interface LeaderWatch extends AutoCloseable {
          *
          * @param affirmedAt the revision at which the holder of that epoch last renewed its claim
          */
+        @Withers
         record Held(
                 String holder,
                 Epoch epoch,
@@ -62,16 +64,11 @@ public interface LeaderWatch extends AutoCloseable {
                 Optional<StoredStandbys> standbys,
                 long affirmedAt,
                 Optional<String> ahead)
-                implements LeaderKey {
-
-            /** With no replication lag on record. */
-            public Held(String holder, Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt) {
-                this(holder, epoch, revision, standbys, affirmedAt, Optional.empty());
-            }
+                implements LeaderKey, LeaderWatchLeaderKeyHeldBuilder.With {
 
             /** With a claim at revision 0. */
             public Held(String holder, Epoch epoch, long revision, Optional<StoredStandbys> standbys) {
-                this(holder, epoch, revision, standbys, 0);
+                this(holder, epoch, revision, standbys, 0, Optional.empty());
             }
         }
 
@@ -81,6 +78,7 @@ public interface LeaderWatch extends AutoCloseable {
          * @param affirmedAt as in {@link Held}
          * @param lastHolder the member that acquired {@code epoch}
          */
+        @Withers
         record Absent(
                 Epoch epoch,
                 long revision,
@@ -88,31 +86,11 @@ public interface LeaderWatch extends AutoCloseable {
                 long affirmedAt,
                 Optional<String> ahead,
                 Optional<String> lastHolder)
-                implements LeaderKey {
-
-            /** Without the last holder. */
-            public Absent(
-                    Epoch epoch,
-                    long revision,
-                    Optional<StoredStandbys> standbys,
-                    long affirmedAt,
-                    Optional<String> ahead) {
-                this(epoch, revision, standbys, affirmedAt, ahead, Optional.empty());
-            }
-
-            /** With no replication lag on record. */
-            public Absent(Epoch epoch, long revision, Optional<StoredStandbys> standbys, long affirmedAt) {
-                this(epoch, revision, standbys, affirmedAt, Optional.empty());
-            }
-
-            /** With a claim at revision 0. */
-            public Absent(Epoch epoch, long revision, Optional<StoredStandbys> standbys) {
-                this(epoch, revision, standbys, 0);
-            }
+                implements LeaderKey, LeaderWatchLeaderKeyAbsentBuilder.With {
 
             /** With no standbys recorded. */
             public Absent(Epoch epoch, long revision) {
-                this(epoch, revision, Optional.empty());
+                this(epoch, revision, Optional.empty(), 0, Optional.empty(), Optional.empty());
             }
         }
 

@@ -1,5 +1,6 @@
 package io.matriarch.core.observation;
 
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
@@ -25,13 +26,14 @@ import java.util.function.UnaryOperator;
  * @param recordedEpoch the highest epoch that etcd was ever seen to have recorded
  * @param applied the last inventory that was applied since {@code startedAt}
  */
+@Withers
 public record Observations(
         Instant startedAt,
         SortedMap<InstanceId, NodeView> nodes,
         LeaderKey key,
         Instant keySince,
         Epoch recordedEpoch,
-        Optional<Applied> applied) {
+        Optional<Applied> applied) implements ObservationsBuilder.With {
 
     /** When an inventory was applied, and which instances it declares. */
     public record Applied(Instant at, List<InstanceId> instances) {
@@ -105,7 +107,7 @@ public record Observations(
     public Observations with(InstanceId instance, UnaryOperator<NodeView> change) {
         var next = new Nodes(nodes);
         next.put(instance, change.apply(node(instance)));
-        return new Observations(startedAt, next, key, keySince, recordedEpoch, applied);
+        return withNodes(next);
     }
 
     public Observations with(Collection<InstanceId> instances, UnaryOperator<NodeView> change) {
@@ -114,33 +116,27 @@ public record Observations(
         }
         var next = new Nodes(nodes);
         instances.forEach(instance -> next.put(instance, change.apply(node(instance))));
-        return new Observations(startedAt, next, key, keySince, recordedEpoch, applied);
+        return withNodes(next);
     }
 
     public Observations without(InstanceId instance) {
         var next = new Nodes(nodes);
         next.remove(instance);
-        return new Observations(startedAt, next, key, keySince, recordedEpoch, applied);
+        return withNodes(next);
     }
 
     public Observations keySeen(LeaderKey answer, Instant at) {
-        return new Observations(
-                startedAt,
-                nodes,
-                answer,
-                isSameAnswer(key, answer) ? keySince : at,
-                latest(recordedEpoch, answer),
-                applied);
+        return with().key(answer).keySince(isSameAnswer(key, answer) ? keySince : at).recordedEpoch(latest(recordedEpoch, answer)).build();
     }
 
     /** The same for a decider that takes over at {@code at}, and has been listening before. */
     public Observations restarted(Instant at) {
-        return new Observations(at, nodes, key, keySince, recordedEpoch, applied);
+        return withStartedAt(at);
     }
 
     public Observations applied(ClusterSpec spec, Instant at) {
         var declared = spec.instances().stream().map(InstanceSpec::id).toList();
-        return new Observations(startedAt, nodes, key, keySince, recordedEpoch, Optional.of(new Applied(at, declared)));
+        return withApplied(Optional.of(new Applied(at, declared)));
     }
 
     /** The synchronous set of the primary of {@code epoch}, if that is the last epoch in etcd. */

@@ -259,14 +259,7 @@ class CatalogDecisionsTest {
         var settings = scene.state().settings();
         return scene.withParameters(
                 1,
-                new ParameterReport(
-                        Optional.of(settings.parameterDigest()),
-                        new TreeMap<>(),
-                        List.of(),
-                        new TreeMap<>(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.of(
+                new ParameterReport(Optional.of(settings.parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>()).withContents(Optional.of(
                                 new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of()).with(report))));
     }
 

@@ -33,21 +33,7 @@ class InstanceRowsTest {
 
     private Observations saying(Optional<String> obstacle, List<String> troubles) {
         var last = scene.seen().node(instance(1)).report().orElseThrow();
-        var next = new AgentReport(
-                        last.sequence() + 1,
-                        last.instance(),
-                        last.accepted(),
-                        last.postgres(),
-                        last.heldEpoch(),
-                        last.authority(),
-                        last.activity(),
-                        last.outcomes(),
-                        obstacle,
-                        last.pledged(),
-                        last.ailment(),
-                        troubles,
-                        last.appeal(),
-                        last.archive())
+        var next = new AgentReport(last.sequence() + 1, last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), obstacle).with().pledged(last.pledged()).ailment(last.ailment()).troubles(troubles).appeal(last.appeal()).archive(last.archive()).build()
                 .withConditions(Optional.of(troubles.stream()
                         .map(text -> Condition.of(Condition.Code.SIDECAR_FAILING, text))
                         .toList()));

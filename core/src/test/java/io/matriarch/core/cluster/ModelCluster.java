@@ -320,7 +320,7 @@ public final class ModelCluster {
         holder = holder.filter(_ ->
                 now.isBefore(renewedAt.plus(Timings.of(state.settings()).lease().ttl())));
         var key = holder.<LeaderKey>map(id -> new LeaderKey.Held(id.value(), taken, 1, standbys))
-                .orElseGet(() -> new LeaderKey.Absent(taken, 1, standbys));
+                .orElseGet(() -> new LeaderKey.Absent(taken, 1).withStandbys(standbys));
         seen = key.equals(seen.key()) ? seen : seen.keySeen(key, now);
     }
 
@@ -341,25 +341,9 @@ public final class ModelCluster {
         var server = host.server(
                 source, host.upstream.filter(id -> host.streamsFrom(host(id))).isPresent(), links);
         var held = holder.filter(host.id::equals).map(_ -> taken);
-        var report = new AgentReport(
-                ++counter,
-                host.id,
-                host.accepted,
-                host.running ? server.with(parameters()) : server,
-                held,
-                held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO,
-                Optional.empty(),
-                host.outcomes,
-                Optional.empty(),
-                host.pledged,
-                Optional.of(AgentReport.HealthCondition.COMMITS_WAIT)
-                        .filter(_ -> host.runsAsPrimary() && commitsWait(host)),
-                Handover.keepsHandsOff(state, host.id) ? List.of(AgentReport.HANDS_OFF) : List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                source.filter(_ -> host(host.upstream.orElseThrow()).lost)
-                        .map(address -> new HostProbe(address, HostProbe.Result.NO_ANSWER)),
-                Optional.empty());
+        var report = new AgentReport(++counter, host.id, host.accepted, host.running ? server.with(parameters()) : server, held, held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO, Optional.empty(), host.outcomes, Optional.empty()).with().pledged(host.pledged).ailment(Optional.of(AgentReport.HealthCondition.COMMITS_WAIT)
+                        .filter(_ -> host.runsAsPrimary() && commitsWait(host))).troubles(Handover.keepsHandsOff(state, host.id) ? List.of(AgentReport.HANDS_OFF) : List.of()).probe(source.filter(_ -> host(host.upstream.orElseThrow()).lost)
+                        .map(address -> new HostProbe(address, HostProbe.Result.NO_ANSWER))).build();
         if (Handover.keepsHandsOff(state, host.id)) {
             report = report.withConditions(
                     Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
@@ -368,16 +352,8 @@ public final class ModelCluster {
     }
 
     private ParameterReport parameters() {
-        var contents = new DatabaseObjectsReport(
-                "", List.of(), state.rotation().map(rotation -> rotation.step().mark()));
-        return new ParameterReport(
-                Optional.of(state.settings().parameterDigest()),
-                new TreeMap<>(),
-                List.of(),
-                new TreeMap<>(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(contents));
+        var contents = new DatabaseObjectsReport("", List.of()).withPasswords(state.rotation().map(rotation -> rotation.step().mark()));
+        return new ParameterReport(Optional.of(state.settings().parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>()).withContents(Optional.of(contents));
     }
 
     private List<InstanceId> streamingFrom(ModelHost primary) {

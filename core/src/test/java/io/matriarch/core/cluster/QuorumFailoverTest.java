@@ -464,8 +464,7 @@ class QuorumFailoverTest {
     void aStoppedLeaderDoesNotLeadAgainWhileACandidateThatTookTheKeyMayStillLead() {
         var scene = aQuorumCluster();
         var operation = new OperationId("handover");
-        scene.happened(new SwitchoverStarted(
-                        operation, new Epoch(2), instance(1), instance(2), List.of(), Optional.empty(), scene.now()))
+        scene.happened(new SwitchoverStarted(operation, new Epoch(2), instance(1), instance(2), List.of(), scene.now()))
                 .happened(new SwitchoverAbandoned(operation, new Epoch(2), "it did not lead", scene.now()));
         var third = StandbySet.of(List.of(instance(1), instance(3)));
         scene.recorded(2, StandbyRecord.settled(new Epoch(2), third), 8)
@@ -476,8 +475,7 @@ class QuorumFailoverTest {
         assertThat(scene.assessed()).isInstanceOf(Assessment.Refuse.class);
 
         // All have accepted a later one, so that it would not be promoted any more.
-        scene.happened(new SwitchoverStarted(
-                        operation, new Epoch(3), instance(1), instance(2), List.of(), Optional.empty(), scene.now()))
+        scene.happened(new SwitchoverStarted(operation, new Epoch(3), instance(1), instance(2), List.of(), scene.now()))
                 .happened(new SwitchoverAbandoned(operation, new Epoch(3), "it did not lead", scene.now()))
                 .standbyAt(2, "0/3000500")
                 .standbyAt(3, "0/3000500")

@@ -49,8 +49,7 @@ class TagsTest {
 
     private static InstanceSpec with(InstanceSpec spec, DeclaredRole role, PatroniTags tags) {
         var all = new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags));
-        return new InstanceSpec(
-                spec.id(), spec.address(), role, tags.equals(PatroniTags.NONE) ? Optional.empty() : Optional.of(all));
+        return new InstanceSpec(spec.id(), spec.address(), role).withTags(tags.equals(PatroniTags.NONE) ? Optional.empty() : Optional.of(all));
     }
 
     @Test
@@ -79,7 +78,7 @@ class TagsTest {
 
     @Test
     void ofThoseThatAreAlikeTheOneWithTheHighestPriorityTakesOver() {
-        var preferred = new PatroniTags(false, false, false, false, Optional.empty(), Optional.of(5), Optional.empty());
+        var preferred = new PatroniTags(false, false, false, false, Optional.empty()).withPriority(Optional.of(5));
         var scene = aCluster();
         scene.commanded(declaring(scene, 3, DeclaredRole.REPLICA, preferred));
         scene.commanded(new ClusterCommand.Switchover(Optional.empty()));

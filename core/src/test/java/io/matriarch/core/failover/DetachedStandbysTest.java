@@ -211,7 +211,7 @@ class DetachedStandbysTest {
     @Test
     void ofTwoThatHaveAllOfAStoppedLeaderThePreferredOneLeads() {
         scene.happened(tagged(
-                3, new PatroniTags(false, false, false, false, Optional.empty(), Optional.of(2), Optional.empty())));
+                3, new PatroniTags(false, false, false, false, Optional.empty()).withPriority(Optional.of(2))));
         scene.pledgedLeaderAt(1, "0/3000500").pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
@@ -288,11 +288,7 @@ class DetachedStandbysTest {
 
     private static InstanceRedeclared tagged(int seq, PatroniTags tags) {
         return new InstanceRedeclared(
-                new InstanceSpec(
-                        instance(seq),
-                        new NodeAddress("10.10.10.1" + seq),
-                        DeclaredRole.REPLICA,
-                        Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))),
+                new InstanceSpec(instance(seq), new NodeAddress("10.10.10.1" + seq), DeclaredRole.REPLICA).withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))),
                 AT);
     }
 

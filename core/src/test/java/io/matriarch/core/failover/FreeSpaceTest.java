@@ -89,8 +89,7 @@ class FreeSpaceTest {
     void whoHasCrashedThereWhenItWasToHandOverDoesNotLeadAgain() {
         var scene = quorum().standbyAt(2, "0/3000500").standbyAt(3, "0/3000500");
         var operation = new OperationId("op-full");
-        scene.happened(new SwitchoverStarted(
-                        operation, new Epoch(2), instance(1), instance(2), List.of(), Optional.empty(), scene.now()))
+        scene.happened(new SwitchoverStarted(operation, new Epoch(2), instance(1), instance(2), List.of(), scene.now()))
                 .happened(new SwitchoverAbandoned(operation, new Epoch(2), "no checkpoint", scene.now()));
         scene.downAt(1, "0/3000500").withWalDisk(1, 0, FULL).react();
         assertThat(scene.recorded()).last().isInstanceOf(RevocationStarted.class);
@@ -105,8 +104,7 @@ class FreeSpaceTest {
     private static InstanceId chosenAfterAnAbortAndACrashAt(String end) {
         var scene = aCluster();
         var operation = new OperationId("op-full");
-        scene.happened(new SwitchoverStarted(
-                        operation, new Epoch(2), instance(1), instance(2), List.of(), Optional.empty(), scene.now()))
+        scene.happened(new SwitchoverStarted(operation, new Epoch(2), instance(1), instance(2), List.of(), scene.now()))
                 .happened(new SwitchoverAbandoned(operation, new Epoch(2), "it has crashed", scene.now()));
         scene.downAt(1, end).withWalDisk(1, 0, FULL).after(Duration.ofMillis(100));
         for (var seq : List.of(2, 3)) {

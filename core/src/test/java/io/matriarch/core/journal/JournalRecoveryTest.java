@@ -601,26 +601,7 @@ final class JournalRecoveryTest {
                 Optional.empty(),
                 Optional.empty());
         var storage = new StorageReport(Optional.empty(), Optional.empty(), false, List.of(), Optional.empty(), last);
-        var report = new AgentReport(
-                1,
-                instance(seq),
-                new Epoch(timeline),
-                server,
-                Optional.empty(),
-                Duration.ZERO,
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                storage.unlessEmpty(),
-                Optional.empty());
+        var report = new AgentReport(1, instance(seq), new Epoch(timeline), server, Optional.empty(), Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).withStorage(storage.unlessEmpty());
         seen = seen.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
         react();
     }

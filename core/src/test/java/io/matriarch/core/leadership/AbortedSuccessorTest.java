@@ -104,8 +104,7 @@ class AbortedSuccessorTest {
     private static Scene aborted(Scene scene, int number) {
         var operation = new OperationId("switchover-" + number);
         var epoch = new Epoch(number);
-        return scene.happened(new SwitchoverStarted(
-                        operation, epoch, instance(1), instance(2), List.of(), Optional.empty(), scene.now()))
+        return scene.happened(new SwitchoverStarted(operation, epoch, instance(1), instance(2), List.of(), scene.now()))
                 .happened(new SwitchoverAbandoned(operation, epoch, "it did not become leader", scene.now()));
     }
 

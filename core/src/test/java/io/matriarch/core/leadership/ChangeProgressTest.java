@@ -107,7 +107,7 @@ class ChangeProgressTest {
 
     @Test
     void aFailoverIsGivenUpWhenTheLeaderHasLedOnSinceUnheard() {
-        etcdSays(new LeaderKey.Absent(new Epoch(1), 9, Optional.empty(), 9));
+        etcdSays(new LeaderKey.Absent(new Epoch(1), 9).withAffirmedAt(9));
         assertThat(judged(A_MOMENT_LATER))
                 .first(type(FailoverAbandoned.class))
                 .extracting(FailoverAbandoned::reason)
@@ -118,7 +118,7 @@ class ChangeProgressTest {
     void aFailoverGoesOnWhenTheLeaderHasNotLedOnOrStandsStillAgain() {
         etcdSays(new LeaderKey.Absent(new Epoch(1), 9));
         assertThat(judged(A_MOMENT_LATER)).isEmpty();
-        etcdSays(new LeaderKey.Absent(new Epoch(1), 9, Optional.empty(), 9));
+        etcdSays(new LeaderKey.Absent(new Epoch(1), 9).withAffirmedAt(9));
         heard(scene.downAt(1, "0/3000500"));
         assertThat(judged(A_MOMENT_LATER)).isEmpty();
     }

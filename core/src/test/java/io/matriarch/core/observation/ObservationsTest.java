@@ -30,6 +30,6 @@ class ObservationsTest {
     }
 
     private static LeaderKey absent(int epoch, long revision, long affirmedAt) {
-        return new LeaderKey.Absent(new Epoch(epoch), revision, Optional.empty(), affirmedAt);
+        return new LeaderKey.Absent(new Epoch(epoch), revision).withAffirmedAt(affirmedAt);
     }
 }

@@ -306,7 +306,7 @@ public final class Scene {
         var recorded = seen.recordedEpoch().equals(Epoch.NONE)
                 ? state.leader().map(Leadership::epoch).orElse(Epoch.NONE)
                 : seen.recordedEpoch();
-        seen = seen.keySeen(new LeaderKey.Absent(recorded, 8, seen.key().standbys()), now);
+        seen = seen.keySeen(new LeaderKey.Absent(recorded, 8).withStandbys(seen.key().standbys()), now);
         return this;
     }
 
@@ -454,21 +454,7 @@ public final class Scene {
             Optional<FailsafeRequest> appeal,
             List<Condition> conditions) {
         var last = lastReport(seq);
-        var report = new AgentReport(
-                        last.sequence(),
-                        last.instance(),
-                        last.accepted(),
-                        server,
-                        last.heldEpoch(),
-                        last.authority(),
-                        last.activity(),
-                        last.outcomes(),
-                        last.obstacle(),
-                        last.pledged(),
-                        ailment,
-                        conditions.stream().map(Condition::legacyText).toList(),
-                        appeal,
-                        last.archive())
+        var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), server, last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle()).with().pledged(last.pledged()).ailment(ailment).troubles(conditions.stream().map(Condition::legacyText).toList()).appeal(appeal).archive(last.archive()).build()
                 .withConditions(Optional.of(conditions).filter(all -> !all.isEmpty()));
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
@@ -510,23 +496,7 @@ public final class Scene {
 
     private Scene adding(int seq, Optional<HostProbe> probe, Optional<Epoch> awaitsFirstWrite) {
         var last = lastReport(seq);
-        var report = new AgentReport(
-                last.sequence(),
-                last.instance(),
-                last.accepted(),
-                last.postgres(),
-                last.heldEpoch(),
-                last.authority(),
-                last.activity(),
-                last.outcomes(),
-                last.obstacle(),
-                last.pledged(),
-                last.ailment(),
-                last.troubles(),
-                last.appeal(),
-                last.archive(),
-                probe,
-                awaitsFirstWrite);
+        var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle()).with().pledged(last.pledged()).ailment(last.ailment()).troubles(last.troubles()).appeal(last.appeal()).archive(last.archive()).probe(probe).awaitsFirstWrite(awaitsFirstWrite).build();
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;
@@ -562,26 +532,7 @@ public final class Scene {
 
     private Scene with(int seq, Optional<StorageReport> storage, Optional<SiteReport> site) {
         var last = lastReport(seq);
-        var report = new AgentReport(
-                        last.sequence(),
-                        last.instance(),
-                        last.accepted(),
-                        last.postgres(),
-                        last.heldEpoch(),
-                        last.authority(),
-                        last.activity(),
-                        last.outcomes(),
-                        last.obstacle(),
-                        last.pledged(),
-                        last.ailment(),
-                        last.troubles(),
-                        last.appeal(),
-                        last.archive(),
-                        last.probe(),
-                        last.awaitsFirstWrite(),
-                        Optional.empty(),
-                        storage,
-                        site)
+        var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle(), last.pledged(), last.ailment(), last.troubles(), last.appeal(), last.archive(), last.probe(), last.awaitsFirstWrite(), Optional.empty(), storage, site, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty())
                 .withConditions(last.conditions());
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
@@ -591,12 +542,7 @@ public final class Scene {
     /** The lease has expired, and etcd says that the standbys of {@code seq} may lag by more than pg_rpo. */
     public Scene leaseRunsOutWithLagOf(int seq) {
         seen = seen.keySeen(
-                new LeaderKey.Absent(
-                        seen.recordedEpoch(),
-                        8,
-                        Optional.empty(),
-                        0,
-                        Optional.of(instance(seq).value())),
+                new LeaderKey.Absent(seen.recordedEpoch(), 8).withAhead(Optional.of(instance(seq).value())),
                 now);
         return this;
     }
@@ -770,21 +716,7 @@ public final class Scene {
             List<AgentReport.Outcome> outcomes,
             Optional<Epoch> pledged) {
         sequence++;
-        var report = new AgentReport(
-                sequence,
-                instance(seq),
-                accepted,
-                server,
-                held,
-                held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO,
-                Optional.empty(),
-                outcomes,
-                Optional.empty(),
-                pledged,
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty());
+        var report = new AgentReport(sequence, instance(seq), accepted, server, held, held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO, Optional.empty(), outcomes, Optional.empty()).withPledged(pledged);
         reports.put(instance(seq), report);
         seen = seen.with(instance(seq), node -> node.reported(report, now));
         return this;

@@ -69,8 +69,7 @@ public final class Forecast {
         var after = without(without(seen, List.of(leader.instance())), standbys);
         if (!state.isQuorum() && after.key() instanceof LeaderKey.Held held) {
             after = after.keySeen(
-                    new LeaderKey.Absent(
-                            held.epoch(), held.revision() + 1, held.standbys(), held.affirmedAt(), held.ahead()),
+                    new LeaderKey.Absent(held.epoch(), held.revision() + 1, held.standbys(), held.affirmedAt(), held.ahead(), Optional.empty()),
                     then.minus(MOMENT));
         }
         after = without(standbysReport(after, then, Optional.empty()), standbys);
@@ -119,11 +118,7 @@ public final class Forecast {
     private AgentReport cutOff(AgentReport report, Optional<Epoch> detachedFor) {
         var server = report.postgres();
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
-        return new AgentReport(
-                report.sequence(),
-                report.instance(),
-                detachedFor.orElse(report.accepted()),
-                new PostgresReport(
+        return new AgentReport(report.sequence(), report.instance(), detachedFor.orElse(report.accepted()), new PostgresReport(
                                 server.state(),
                                 server.role(),
                                 server.system(),
@@ -134,22 +129,7 @@ public final class Forecast {
                                 List.of(),
                                 server.version(),
                                 server.failure())
-                        .withSupplies(server.supplies()),
-                Optional.empty(),
-                Duration.ZERO,
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                detachedFor,
-                report.ailment(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(new HostProbe(address, HostProbe.Result.NO_ANSWER)),
-                Optional.empty(),
-                Optional.empty(),
-                report.storage(),
-                Optional.empty());
+                        .withSupplies(server.supplies()), Optional.empty(), Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).with().pledged(detachedFor).ailment(report.ailment()).probe(Optional.of(new HostProbe(address, HostProbe.Result.NO_ANSWER))).storage(report.storage()).build();
     }
 
     /**

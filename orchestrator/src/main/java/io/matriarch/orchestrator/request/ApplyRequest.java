@@ -1,5 +1,6 @@
 package io.matriarch.orchestrator.request;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.postgres.Secret;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
  *     resolves none itself
  */
 @Schema("ApplyRequest")
+@Withers
 public record ApplyRequest(
         @JsonProperty(required = true) String file,
         @JsonProperty(required = true) String text,
@@ -30,21 +32,11 @@ public record ApplyRequest(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> files,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> strict,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> after,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> secrets) {
-
-    /** For all clusters at once. */
-    public ApplyRequest(
-            String file,
-            String text,
-            Optional<Boolean> dryRun,
-            Optional<SortedMap<String, String>> files,
-            Optional<Boolean> strict) {
-        this(file, text, dryRun, files, strict, Optional.empty(), Optional.empty());
-    }
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> secrets) implements ApplyRequestBuilder.With {
 
     /** Not strict. */
     public ApplyRequest(String file, String text, Optional<Boolean> dryRun, Optional<SortedMap<String, String>> files) {
-        this(file, text, dryRun, files, Optional.empty());
+        this(file, text, dryRun, files, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** This request as a dry run for all clusters. */
@@ -54,13 +46,12 @@ public record ApplyRequest(
 
     /** The request for the next part of the clusters. */
     public ApplyRequest continuingAfter(String cluster) {
-        return new ApplyRequest(file, text, dryRun, files, strict, Optional.of(cluster), secrets);
+        return withAfter(Optional.of(cluster));
     }
 
     /** With the secrets that the client has resolved. */
     public ApplyRequest withSecrets(SortedMap<String, Secret> resolved) {
-        return new ApplyRequest(
-                file, text, dryRun, files, strict, after, Optional.of(resolved).filter(some -> !some.isEmpty()));
+        return withSecrets(Optional.of(resolved).filter(some -> !some.isEmpty()));
     }
 
     @Override

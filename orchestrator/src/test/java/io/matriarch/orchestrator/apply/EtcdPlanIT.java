@@ -97,7 +97,7 @@ final class EtcdPlanIT {
     }
 
     private static CommandAnswer apply(EtcdSettings settings) {
-        return apply(settings, new CommandAnswer.Accepted(Optional.empty(), List.of(), 1, Optional.empty()));
+        return apply(settings, new CommandAnswer.Accepted(Optional.empty(), List.of(), 1));
     }
 
     private static CommandAnswer apply(EtcdSettings settings, CommandAnswer answer) {

@@ -88,7 +88,7 @@ class ConsoleResourceTest {
                         Optional.empty(), new TreeMap<>(Map.of("max_connections", "100")), List.of(), new TreeMap<>())
                 .with(new SlotReport(List.of("a"), new TreeMap<>(Map.of("b", "behind")), List.of("c is lost"), false));
         var state = api.clusters.at(TestApi.CLUSTER, Long.MAX_VALUE).state();
-        var view = new ClusterView(state, 5, List.of(), new TreeMap<>(), new TreeMap<>(Map.of(TestApi.TWO, report)));
+        var view = new ClusterView(state, 5, List.of()).withParameters(new TreeMap<>(Map.of(TestApi.TWO, report)));
 
         JsonNode json = WireJson.lenient().valueToTree(InstanceBody.all(view));
 

@@ -358,7 +358,7 @@ class RiskTest {
         assertThat(codes(RiskAssessment.of(view(scene, archives, Optional.empty()))))
                 .containsExactly("mirror-behind");
         assertThat(BackupCopies.of(
-                                new ClusterView(scene.state(), 9, List.of(lost), archives, new TreeMap<>()),
+                                new ClusterView(scene.state(), 9, List.of(lost)).withArchives(archives),
                                 scene.now())
                         .orElseThrow()
                         .sentence())

@@ -245,14 +245,7 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                 .keySet()
                 .forEach(id -> parameters.put(
                         id,
-                        new ParameterReport(
-                                Optional.empty(),
-                                Collections.emptySortedMap(),
-                                List.of(),
-                                Collections.emptySortedMap(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(new DatabaseObjectsReport(mark, shortfalls)))));
+                        new ParameterReport(Optional.empty(), Collections.emptySortedMap(), List.of(), Collections.emptySortedMap()).withContents(Optional.of(new DatabaseObjectsReport(mark, shortfalls)))));
         return parameters;
     }
 

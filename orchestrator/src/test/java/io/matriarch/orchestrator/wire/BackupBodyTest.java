@@ -38,7 +38,7 @@ class BackupBodyTest {
         var settings = scene.state().settings();
         scene.happened(new ClusterReconfigured(
                 settings.withPeriphery(settings.sidecars().withBackups(Optional.of(declared))), scene.now()));
-        return BackupBody.all(new ClusterView(scene.state(), 1, List.of(), archives, new TreeMap<>()));
+        return BackupBody.all(new ClusterView(scene.state(), 1, List.of()).withArchives(archives));
     }
 
     @Test

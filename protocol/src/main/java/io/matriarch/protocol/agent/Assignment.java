@@ -68,43 +68,6 @@ public sealed interface Assignment {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DeadlineWaiver> waiver)
             implements Assignment, AssignmentLeadBuilder.With {
 
-        /** Without a recorded history. */
-        public Lead(
-                Epoch epoch,
-                boolean mayInitialize,
-                Optional<SystemIdentifier> system,
-                Optional<Lsn> notBefore,
-                Optional<Quorum> quorum,
-                Optional<OperationId> restored,
-                Optional<UpstreamSpec> upstream,
-                Optional<Timeline> timeline) {
-            this(
-                    epoch,
-                    mayInitialize,
-                    system,
-                    notBefore,
-                    quorum,
-                    restored,
-                    upstream,
-                    timeline,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
-        }
-
-        /** One whose promotion takes the next timeline number that its server knows to be free. */
-        public Lead(
-                Epoch epoch,
-                boolean mayInitialize,
-                Optional<SystemIdentifier> system,
-                Optional<Lsn> notBefore,
-                Optional<Quorum> quorum,
-                Optional<OperationId> restored,
-                Optional<UpstreamSpec> upstream) {
-            this(epoch, mayInitialize, system, notBefore, quorum, restored, upstream, Optional.empty());
-        }
-
         /** Be the primary of an ordinary cluster, with the present data. */
         public Lead(
                 Epoch epoch,
@@ -112,7 +75,7 @@ public sealed interface Assignment {
                 Optional<SystemIdentifier> system,
                 Optional<Lsn> notBefore,
                 Optional<Quorum> quorum) {
-            this(epoch, mayInitialize, system, notBefore, quorum, Optional.empty(), Optional.empty());
+            this(epoch, mayInitialize, system, notBefore, quorum, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         }
     }
 
@@ -183,34 +146,7 @@ public sealed interface Assignment {
                 int leaderPort,
                 boolean leaderReady,
                 Optional<SystemIdentifier> system) {
-            this(epoch, leader, leaderAddress, leaderPort, leaderReady, system, false);
-        }
-
-        /** Stream directly from the primary. */
-        public Follow(
-                Epoch epoch,
-                InstanceId leader,
-                NodeAddress leaderAddress,
-                int leaderPort,
-                boolean leaderReady,
-                Optional<SystemIdentifier> system,
-                boolean quorum) {
-            this(
-                    epoch,
-                    leader,
-                    leaderAddress,
-                    leaderPort,
-                    leaderReady,
-                    system,
-                    quorum,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
+            this(epoch, leader, leaderAddress, leaderPort, leaderReady, system, false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         /**

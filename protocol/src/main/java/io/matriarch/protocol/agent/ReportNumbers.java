@@ -83,14 +83,7 @@ record ReportNumbers(LongUnaryOperator replace) {
     }
 
     private DiskReport.Volume volume(DiskReport.Volume volume) {
-        return new DiskReport.Volume(
-                volume.name(),
-                volume.holdsWal(),
-                number(volume.freeBytes()),
-                volume.totalBytes(),
-                volume.untilFull(),
-                volume.cause(),
-                volume.resumeAtBytes());
+        return volume.withFreeBytes(number(volume.freeBytes()));
     }
 
     private SiteReport site(SiteReport site) {

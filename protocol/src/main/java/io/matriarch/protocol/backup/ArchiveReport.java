@@ -19,13 +19,14 @@ import java.util.Optional;
  *     absent otherwise
  * @param mirror absent unless this host mirrors a repository
  */
+@Withers
 public record ArchiveReport(
         List<Backup> backups,
         Optional<String> archivedUpTo,
         Optional<String> trouble,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> goesOnFrom,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror) implements ArchiveReportBuilder.With {
 
     /** Keeps the frequent reports small. */
     public static final int MOST_BACKUPS = 50;
@@ -35,18 +36,9 @@ public record ArchiveReport(
         unarchived = unarchived.filter(Boolean::booleanValue);
     }
 
-    /** Of a cluster that owns its repository. */
-    public ArchiveReport(
-            List<Backup> backups,
-            Optional<String> archivedUpTo,
-            Optional<String> trouble,
-            Optional<String> goesOnFrom) {
-        this(backups, archivedUpTo, trouble, goesOnFrom, Optional.empty(), Optional.empty());
-    }
-
     /** For an archive without a gap. */
     public ArchiveReport(List<Backup> backups, Optional<String> archivedUpTo, Optional<String> trouble) {
-        this(backups, archivedUpTo, trouble, Optional.empty());
+        this(backups, archivedUpTo, trouble, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.backup;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.Collections;
@@ -20,13 +21,14 @@ import java.util.TreeMap;
  *     the secret store
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@Withers
 public record BackupOptions(
         Optional<Duration> archiveTimeout,
         DrillSpec drills,
         SortedMap<String, String> global,
         SortedMap<String, String> repository,
         SortedMap<String, String> second,
-        SortedMap<String, Integer> secretRevisions) {
+        SortedMap<String, Integer> secretRevisions) implements BackupOptionsBuilder.With {
 
     public static final Duration DEFAULT_ARCHIVE_TIMEOUT = Duration.ofMinutes(5);
 
@@ -44,17 +46,7 @@ public record BackupOptions(
 
     /** The default is stored as absent, so that declaring it changes nothing. */
     public BackupOptions withArchiveTimeout(Duration timeout) {
-        return new BackupOptions(
-                Optional.of(timeout).filter(other -> !other.equals(DEFAULT_ARCHIVE_TIMEOUT)),
-                drills,
-                global,
-                repository,
-                second,
-                secretRevisions);
-    }
-
-    public BackupOptions withDrills(DrillSpec other) {
-        return new BackupOptions(archiveTimeout, other, global, repository, second, secretRevisions);
+        return withArchiveTimeout(Optional.of(timeout).filter(other -> !other.equals(DEFAULT_ARCHIVE_TIMEOUT)));
     }
 
     public BackupOptions withGlobal(Map<String, String> other) {

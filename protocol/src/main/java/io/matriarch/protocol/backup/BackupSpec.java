@@ -42,30 +42,9 @@ public record BackupSpec(
         more = more.filter(options -> !options.equals(BackupOptions.NONE));
     }
 
-    /** With {@link BackupOptions#NONE}. */
-    public BackupSpec(
-            Optional<String> directory,
-            int retainedFull,
-            boolean retainedByDays,
-            Optional<BackupSchedule> schedule,
-            Optional<S3Spec> s3,
-            Optional<BundleSpec> bundles,
-            Optional<Integer> cipherRevision,
-            Optional<Boolean> first) {
-        this(directory, retainedFull, retainedByDays, schedule, s3, bundles, cipherRevision, first, Optional.empty());
-    }
-
     /** A repository on the nodes. */
     public BackupSpec(Optional<String> directory, int retainedFull, boolean retainedByDays) {
-        this(
-                directory,
-                retainedFull,
-                retainedByDays,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        this(directory, retainedFull, retainedByDays, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The same with these revisions of its secrets. A secret that is not needed has no revision. */

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.disk;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,7 @@ public record DiskReport(List<Volume> volumes, boolean refusesWrites, List<DiskS
      * @param resumeAtBytes present from when it falls below the limit for writes until it has that much free
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    @Withers
     public record Volume(
             String name,
             boolean holdsWal,
@@ -31,7 +33,7 @@ public record DiskReport(List<Volume> volumes, boolean refusesWrites, List<DiskS
             long totalBytes,
             Optional<Duration> untilFull,
             Optional<String> cause,
-            Optional<Long> resumeAtBytes) {
+            Optional<Long> resumeAtBytes) implements DiskReportVolumeBuilder.With {
 
         public static final String DATA = "data";
         public static final String WAL = "WAL";

@@ -268,44 +268,6 @@ public interface FailoverEvents {
             candidates = List.copyOf(candidates);
         }
 
-        /** Without recorded inputs. */
-        public FailoverStarted(
-                OperationId operation,
-                Epoch epoch,
-                Optional<InstanceId> from,
-                InstanceId to,
-                String reason,
-                Instant failedAt,
-                Instant suspectedAt,
-                List<Evidence> evidence,
-                List<CandidateVerdict> candidates,
-                Optional<StandbySet> standbys,
-                Optional<Long> revokedAt,
-                Optional<RestoreSpec> restored,
-                Optional<SharedWal> shared,
-                Optional<Long> affirmedAt,
-                Optional<PossibleLoss> possibleLoss,
-                Instant at) {
-            this(
-                    operation,
-                    epoch,
-                    from,
-                    to,
-                    reason,
-                    failedAt,
-                    suspectedAt,
-                    evidence,
-                    candidates,
-                    standbys,
-                    revokedAt,
-                    restored,
-                    shared,
-                    affirmedAt,
-                    possibleLoss,
-                    Optional.empty(),
-                    at);
-        }
-
         @Override
         public FailoverStarted decidedOn(DecisionInputs recorded) {
             return withInputs(Optional.of(recorded));
@@ -313,23 +275,7 @@ public interface FailoverEvents {
 
         @Override
         public FailoverStarted withoutInputs() {
-            return new FailoverStarted(
-                    operation,
-                    epoch,
-                    from,
-                    to,
-                    reason,
-                    failedAt,
-                    suspectedAt,
-                    evidence,
-                    candidates,
-                    standbys,
-                    revokedAt,
-                    restored,
-                    shared,
-                    affirmedAt,
-                    possibleLoss,
-                    at);
+            return withInputs(Optional.empty());
         }
 
         /** Without a statement of the possible loss. */
@@ -349,23 +295,7 @@ public interface FailoverEvents {
                 Optional<SharedWal> shared,
                 Optional<Long> affirmedAt,
                 Instant at) {
-            this(
-                    operation,
-                    epoch,
-                    from,
-                    to,
-                    reason,
-                    failedAt,
-                    suspectedAt,
-                    evidence,
-                    candidates,
-                    standbys,
-                    revokedAt,
-                    restored,
-                    shared,
-                    affirmedAt,
-                    Optional.empty(),
-                    at);
+            this(operation, epoch, from, to, reason, failedAt, suspectedAt, evidence, candidates, standbys, revokedAt, restored, shared, affirmedAt, Optional.empty(), Optional.empty(), at);
         }
 
         /** The same with a statement of the possible loss. */

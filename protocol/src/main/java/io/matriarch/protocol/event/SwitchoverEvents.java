@@ -1,5 +1,6 @@
 package io.matriarch.protocol.event;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.evidence.CandidateVerdict;
 import io.matriarch.protocol.evidence.DecisionInputs;
@@ -36,6 +37,7 @@ public interface SwitchoverEvents {
      * @param reason present unless an operator asked for it
      * @param closedPrimary true if the cause is that no standby can open a new connection to the primary
      */
+    @Withers
     record SwitchoverStarted(
             OperationId operation,
             Epoch epoch,
@@ -46,22 +48,10 @@ public interface SwitchoverEvents {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DecisionInputs> inputs,
             Instant at,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> closedPrimary)
-            implements ClusterEvent, PolicyDecision {
+            implements ClusterEvent, PolicyDecision, SwitchoverEventsSwitchoverStartedBuilder.With {
 
         public SwitchoverStarted {
             candidates = List.copyOf(candidates);
-        }
-
-        /** Without recorded inputs. */
-        public SwitchoverStarted(
-                OperationId operation,
-                Epoch epoch,
-                InstanceId from,
-                InstanceId to,
-                List<CandidateVerdict> candidates,
-                Optional<String> reason,
-                Instant at) {
-            this(operation, epoch, from, to, candidates, reason, Optional.empty(), at, Optional.empty());
         }
 
         @Override
@@ -72,8 +62,7 @@ public interface SwitchoverEvents {
 
         @Override
         public SwitchoverStarted withoutInputs() {
-            return new SwitchoverStarted(
-                    operation, epoch, from, to, candidates, reason, Optional.empty(), at, closedPrimary);
+            return withInputs(Optional.empty());
         }
 
         /** One that an operator has asked for. */
@@ -84,18 +73,17 @@ public interface SwitchoverEvents {
                 InstanceId to,
                 List<CandidateVerdict> candidates,
                 Instant at) {
-            this(operation, epoch, from, to, candidates, Optional.empty(), at);
+            this(operation, epoch, from, to, candidates, Optional.empty(), Optional.empty(), at, Optional.empty());
         }
 
         /** The same with a reason. */
         public SwitchoverStarted because(String why) {
-            return new SwitchoverStarted(
-                    operation, epoch, from, to, candidates, Optional.of(why), inputs, at, closedPrimary);
+            return withReason(Optional.of(why));
         }
 
         /** The same, away from a primary that accepts no new connections. */
         public SwitchoverStarted fromClosedPrimary() {
-            return new SwitchoverStarted(operation, epoch, from, to, candidates, reason, inputs, at, Optional.of(true));
+            return withClosedPrimary(Optional.of(true));
         }
     }
 

@@ -100,87 +100,6 @@ public record AgentConfig(
         return withTls(Optional.of(other));
     }
 
-    /** Not issued yet. */
-    public AgentConfig(
-            InstanceId instance,
-            NodeAddress address,
-            String baseDirectory,
-            Optional<String> binDirectory,
-            List<String> etcdEndpoints,
-            LeaseTimings lease,
-            ClusterSettings settings,
-            List<Member> members,
-            Secret postgresPassword,
-            Secret replicationPassword,
-            SortedMap<RoleName, Secret> rolePasswords,
-            Optional<BackupSecrets> backupSecrets,
-            Optional<SortedMap<DatabaseName, Secret>> baselines,
-            Optional<SystemIdentifier> former,
-            Optional<Boolean> paused,
-            Optional<EtcdAccess> etcdAccess,
-            Optional<Boolean> handsOff) {
-        this(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                handsOff,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /** Without a hands-off pause. */
-    public AgentConfig(
-            InstanceId instance,
-            NodeAddress address,
-            String baseDirectory,
-            Optional<String> binDirectory,
-            List<String> etcdEndpoints,
-            LeaseTimings lease,
-            ClusterSettings settings,
-            List<Member> members,
-            Secret postgresPassword,
-            Secret replicationPassword,
-            SortedMap<RoleName, Secret> rolePasswords,
-            Optional<BackupSecrets> backupSecrets,
-            Optional<SortedMap<DatabaseName, Secret>> baselines,
-            Optional<SystemIdentifier> former,
-            Optional<Boolean> paused,
-            Optional<EtcdAccess> etcdAccess) {
-        this(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                backupSecrets,
-                baselines,
-                former,
-                paused,
-                etcdAccess,
-                Optional.empty());
-    }
-
     /** The same in a pause with hands off. */
     public AgentConfig withHandsOff() {
         return with().paused(Optional.of(true)).handsOff(Optional.of(true)).build();
@@ -199,23 +118,7 @@ public record AgentConfig(
             Secret postgresPassword,
             Secret replicationPassword,
             SortedMap<RoleName, Secret> rolePasswords) {
-        this(
-                instance,
-                address,
-                baseDirectory,
-                binDirectory,
-                etcdEndpoints,
-                lease,
-                settings,
-                members,
-                postgresPassword,
-                replicationPassword,
-                rolePasswords,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        this(instance, address, baseDirectory, binDirectory, etcdEndpoints, lease, settings, members, postgresPassword, replicationPassword, rolePasswords, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The same during or after a password rotation. */

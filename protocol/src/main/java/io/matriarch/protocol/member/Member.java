@@ -1,5 +1,6 @@
 package io.matriarch.protocol.member;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.host.MemberStatus;
 import io.matriarch.protocol.id.InstanceId;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param declared its declared role, which does not say whether it is the primary now
  * @param incarnation how many members of its name were removed before it; absent for none
  */
+@Withers
 public record Member(
         InstanceId instance,
         NodeAddress address,
@@ -27,17 +29,11 @@ public record Member(
         Optional<InstanceTags> tags,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MemberStatus> status,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> rebootsSoon,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> incarnation) {
-
-    /** One that is in service. */
-    public Member(
-            InstanceId instance, NodeAddress address, Optional<DeclaredRole> declared, Optional<InstanceTags> tags) {
-        this(instance, address, declared, tags, Optional.empty(), Optional.empty(), Optional.empty());
-    }
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> incarnation) implements MemberBuilder.With {
 
     /** A member of which only the address is known. */
     public Member(InstanceId instance, NodeAddress address) {
-        this(instance, address, Optional.empty(), Optional.empty());
+        this(instance, address, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Its Patroni tags. */
@@ -81,24 +77,16 @@ public record Member(
     }
 
     public static Member of(InstanceSpec spec) {
-        return new Member(spec.id(), spec.address(), Optional.of(spec.role()), spec.tags());
+        return new Member(spec.id(), spec.address()).with().declared(Optional.of(spec.role())).tags(spec.tags()).build();
     }
 
     public Member with(Optional<MemberStatus> other, boolean reboots) {
-        return new Member(
-                instance, address, declared, tags, other, Optional.of(true).filter(_ -> reboots), incarnation);
+        return with().status(other).rebootsSoon(Optional.of(true).filter(_ -> reboots)).build();
     }
 
     /** The same in that incarnation. */
     public Member withIncarnation(long number) {
-        return new Member(
-                instance,
-                address,
-                declared,
-                tags,
-                status,
-                rebootsSoon,
-                Optional.of(number).filter(_ -> number > 0));
+        return withIncarnation(Optional.of(number).filter(_ -> number > 0));
     }
 
     /** Of the instance that has this configuration. */

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.postgres;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.RoleName;
 import java.time.Duration;
@@ -20,12 +21,13 @@ import java.util.TreeMap;
  * @param revoked the roles whose membership is revoked, if any
  * @param grants the options of its memberships, if any
  */
+@Withers
 public record RoleDetails(
         SortedMap<String, String> parameters,
         Optional<Integer> expireInDays,
         Optional<Instant> validUntil,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<RoleName>> revoked,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Grant>> grants) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Grant>> grants) implements RoleDetailsBuilder.With {
 
     /** The expiry of a password that never expires. */
     public static final Instant FOREVER = Instant.MAX.truncatedTo(ChronoUnit.SECONDS);
@@ -79,11 +81,6 @@ public record RoleDetails(
     public RoleDetails datedAt(Instant now) {
         return validUntil.isPresent()
                 ? this
-                : new RoleDetails(
-                        parameters,
-                        expireInDays,
-                        expireInDays.map(days -> now.plus(Duration.ofDays(days))),
-                        revoked,
-                        grants);
+                : withValidUntil(expireInDays.map(days -> now.plus(Duration.ofDays(days))));
     }
 }

@@ -74,98 +74,6 @@ public record AgentReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<InstanceId>> lagging)
         implements AgentReportBuilder.With {
 
-    /** Of an instance that does not count on being the only member. */
-    public AgentReport(
-            long sequence,
-            InstanceId instance,
-            Epoch accepted,
-            PostgresReport postgres,
-            Optional<Epoch> heldEpoch,
-            Duration authority,
-            Optional<Activity> activity,
-            List<Outcome> outcomes,
-            Optional<String> obstacle,
-            Optional<Epoch> pledged,
-            Optional<HealthCondition> ailment,
-            List<String> troubles,
-            Optional<FailsafeRequest> appeal,
-            Optional<ArchiveReport> archive,
-            Optional<HostProbe> probe,
-            Optional<Epoch> awaitsFirstWrite,
-            Optional<NewerConfiguration> newerConfiguration,
-            Optional<StorageReport> storage,
-            Optional<SiteReport> site,
-            Optional<ClientsReport> clients) {
-        this(
-                sequence,
-                instance,
-                accepted,
-                postgres,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                pledged,
-                ailment,
-                troubles,
-                appeal,
-                archive,
-                probe,
-                awaitsFirstWrite,
-                newerConfiguration,
-                storage,
-                site,
-                clients,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /** Without a report on its clients. */
-    public AgentReport(
-            long sequence,
-            InstanceId instance,
-            Epoch accepted,
-            PostgresReport postgres,
-            Optional<Epoch> heldEpoch,
-            Duration authority,
-            Optional<Activity> activity,
-            List<Outcome> outcomes,
-            Optional<String> obstacle,
-            Optional<Epoch> pledged,
-            Optional<HealthCondition> ailment,
-            List<String> troubles,
-            Optional<FailsafeRequest> appeal,
-            Optional<ArchiveReport> archive,
-            Optional<HostProbe> probe,
-            Optional<Epoch> awaitsFirstWrite,
-            Optional<NewerConfiguration> newerConfiguration,
-            Optional<StorageReport> storage,
-            Optional<SiteReport> site) {
-        this(
-                sequence,
-                instance,
-                accepted,
-                postgres,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                pledged,
-                ailment,
-                troubles,
-                appeal,
-                archive,
-                probe,
-                awaitsFirstWrite,
-                newerConfiguration,
-                storage,
-                site,
-                Optional.empty());
-    }
-
     /** Begins an entry of {@code troubles} that is no fault: {@code apply} shows it, {@code list} does not. */
     public static final String ADVICE = "advice: ";
 
@@ -175,81 +83,6 @@ public record AgentReport(
     public AgentReport {
         outcomes = List.copyOf(outcomes);
         troubles = List.copyOf(troubles);
-    }
-
-    /** As an agent sends it. */
-    public AgentReport(
-            long sequence,
-            InstanceId instance,
-            Epoch accepted,
-            PostgresReport postgres,
-            Optional<Epoch> heldEpoch,
-            Duration authority,
-            Optional<Activity> activity,
-            List<Outcome> outcomes,
-            Optional<String> obstacle,
-            Optional<Epoch> pledged,
-            Optional<HealthCondition> ailment,
-            List<String> troubles,
-            Optional<FailsafeRequest> appeal,
-            Optional<ArchiveReport> archive,
-            Optional<HostProbe> probe,
-            Optional<Epoch> awaitsFirstWrite) {
-        this(
-                sequence,
-                instance,
-                accepted,
-                postgres,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                pledged,
-                ailment,
-                troubles,
-                appeal,
-                archive,
-                probe,
-                awaitsFirstWrite,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /** Without a probe, and not waiting for a first write. */
-    public AgentReport(
-            long sequence,
-            InstanceId instance,
-            Epoch accepted,
-            PostgresReport postgres,
-            Optional<Epoch> heldEpoch,
-            Duration authority,
-            Optional<Activity> activity,
-            List<Outcome> outcomes,
-            Optional<String> obstacle,
-            Optional<Epoch> pledged,
-            Optional<HealthCondition> ailment,
-            List<String> troubles,
-            Optional<FailsafeRequest> appeal,
-            Optional<ArchiveReport> archive) {
-        this(
-                sequence,
-                instance,
-                accepted,
-                postgres,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                pledged,
-                ailment,
-                troubles,
-                appeal,
-                archive,
-                Optional.empty(),
-                Optional.empty());
     }
 
     /** The same report with another observation of the server. */
@@ -343,21 +176,7 @@ public record AgentReport(
             Optional<Activity> activity,
             List<Outcome> outcomes,
             Optional<String> obstacle) {
-        this(
-                sequence,
-                instance,
-                accepted,
-                postgres,
-                heldEpoch,
-                authority,
-                activity,
-                outcomes,
-                obstacle,
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty());
+        this(sequence, instance, accepted, postgres, heldEpoch, authority, activity, outcomes, obstacle, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /**

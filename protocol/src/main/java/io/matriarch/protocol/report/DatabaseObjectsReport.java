@@ -1,5 +1,6 @@
 package io.matriarch.protocol.report;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.catalog.CatalogReport;
 import io.matriarch.protocol.member.PasswordChange;
@@ -15,20 +16,16 @@ import java.util.Optional;
  * @param passwords the {@link PasswordChange#mark} of the passwords that a standby knows, or that a primary has set
  * @param catalog of a primary; absent if it has nothing to report
  */
+@Withers
 public record DatabaseObjectsReport(
         String declared,
         List<Shortfall> shortfalls,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> passwords,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogReport> catalog) {
-
-    /** Without a report of the catalog. */
-    public DatabaseObjectsReport(String declared, List<Shortfall> shortfalls, Optional<String> passwords) {
-        this(declared, shortfalls, passwords, Optional.empty());
-    }
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogReport> catalog) implements DatabaseObjectsReportBuilder.With {
 
     /** Of a cluster whose passwords were never rotated. */
     public DatabaseObjectsReport(String declared, List<Shortfall> shortfalls) {
-        this(declared, shortfalls, Optional.empty());
+        this(declared, shortfalls, Optional.empty(), Optional.empty());
     }
 
     public DatabaseObjectsReport {
@@ -73,12 +70,11 @@ public record DatabaseObjectsReport(
 
     /** The same with that step of a password rotation taken. */
     public DatabaseObjectsReport confirming(PasswordChange change) {
-        return new DatabaseObjectsReport(declared, shortfalls, Optional.of(change.mark()), catalog);
+        return withPasswords(Optional.of(change.mark()));
     }
 
     /** The same with that report of the catalog. */
     public DatabaseObjectsReport with(CatalogReport report) {
-        return new DatabaseObjectsReport(
-                declared, shortfalls, passwords, Optional.of(report).filter(some -> !some.equals(CatalogReport.NONE)));
+        return withCatalog(Optional.of(report).filter(some -> !some.equals(CatalogReport.NONE)));
     }
 }

@@ -43,30 +43,6 @@ public record ParameterReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> overridden)
         implements ParameterReportBuilder.With {
 
-    /** Of a server on which ALTER SYSTEM has set nothing. */
-    public ParameterReport(
-            Optional<String> declared,
-            SortedMap<String, String> pending,
-            List<String> held,
-            SortedMap<String, String> refused,
-            Optional<Integer> substitute,
-            Optional<List<String>> missing,
-            Optional<DatabaseObjectsReport> contents) {
-        this(
-                declared,
-                pending,
-                held,
-                refused,
-                substitute,
-                missing,
-                contents,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
     /** For a server that was given no parameters. */
     public static final ParameterReport NONE =
             new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>());
@@ -77,7 +53,7 @@ public record ParameterReport(
             SortedMap<String, String> pending,
             List<String> held,
             SortedMap<String, String> refused) {
-        this(declared, pending, held, refused, Optional.empty(), Optional.empty(), Optional.empty());
+        this(declared, pending, held, refused, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public ParameterReport {

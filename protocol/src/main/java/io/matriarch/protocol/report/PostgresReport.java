@@ -52,38 +52,6 @@ public record PostgresReport(
         standbys = List.copyOf(standbys);
     }
 
-    /** Without quarantined WAL. */
-    public PostgresReport(
-            ServerState state,
-            Optional<ServerRole> role,
-            Optional<SystemIdentifier> system,
-            Optional<Timeline> timeline,
-            Optional<Lsn> position,
-            Optional<Lsn> replayed,
-            Optional<Upstream> upstream,
-            List<StandbyLink> standbys,
-            Optional<Integer> version,
-            Optional<String> failure,
-            ResourceHeadroom supplies,
-            Optional<ParameterReport> parameters,
-            Optional<Replay> replay) {
-        this(
-                state,
-                role,
-                system,
-                timeline,
-                position,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                failure,
-                supplies,
-                parameters,
-                replay,
-                Optional.empty());
-    }
-
     /** The same with the WAL that was last put into quarantine. */
     public PostgresReport with(QuarantinedWal recorded) {
         return withQuarantined(Optional.of(recorded));
@@ -101,20 +69,7 @@ public record PostgresReport(
             List<StandbyLink> standbys,
             Optional<Integer> version,
             Optional<String> failure) {
-        this(
-                state,
-                role,
-                system,
-                timeline,
-                position,
-                replayed,
-                upstream,
-                standbys,
-                version,
-                failure,
-                ResourceHeadroom.UNKNOWN,
-                Optional.empty(),
-                Optional.empty());
+        this(state, role, system, timeline, position, replayed, upstream, standbys, version, failure, ResourceHeadroom.UNKNOWN, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public PostgresReport with(ParameterReport others) {
@@ -169,20 +124,7 @@ public record PostgresReport(
 
     /** The same for a server that has failed and does not answer. */
     public PostgresReport failed(String why) {
-        return new PostgresReport(
-                ServerState.UNKNOWN,
-                role,
-                system,
-                timeline,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                version,
-                Optional.of(why),
-                supplies.disks(),
-                Optional.empty(),
-                Optional.empty());
+        return new PostgresReport(ServerState.UNKNOWN, role, system, timeline, Optional.empty(), Optional.empty(), Optional.empty(), List.of(), version, Optional.of(why)).withSupplies(supplies.disks());
     }
 
     /** Whether it accepts writes, as far as its agent knows. */

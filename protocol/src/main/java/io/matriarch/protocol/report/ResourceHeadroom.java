@@ -1,5 +1,6 @@
 package io.matriarch.protocol.report;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.disk.DiskReport;
 import java.time.Duration;
@@ -14,27 +15,19 @@ import java.util.Optional;
  * @param behind on a standby, the age of the last replayed commit, less a declared delay
  * @param space all file systems with their forecasts; absent from an older agent
  */
+@Withers
 public record ResourceHeadroom(
         Optional<Integer> connections,
         Optional<Disk> dataDisk,
         Optional<Disk> walDisk,
         Optional<Duration> behind,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DiskReport> space,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerAge> age) {
-
-    public ResourceHeadroom(
-            Optional<Integer> connections,
-            Optional<Disk> dataDisk,
-            Optional<Disk> walDisk,
-            Optional<Duration> behind,
-            Optional<DiskReport> space) {
-        this(connections, dataDisk, walDisk, behind, space, Optional.empty());
-    }
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerAge> age) implements ResourceHeadroomBuilder.With {
 
     /** Without forecasts. */
     public ResourceHeadroom(
             Optional<Integer> connections, Optional<Disk> dataDisk, Optional<Disk> walDisk, Optional<Duration> behind) {
-        this(connections, dataDisk, walDisk, behind, Optional.empty());
+        this(connections, dataDisk, walDisk, behind, Optional.empty(), Optional.empty());
     }
 
     public static final ResourceHeadroom UNKNOWN =
@@ -56,15 +49,15 @@ public record ResourceHeadroom(
 
     /** The same without what only a responding server can report. */
     public ResourceHeadroom disks() {
-        return new ResourceHeadroom(Optional.empty(), dataDisk, walDisk, Optional.empty(), space);
+        return new ResourceHeadroom(Optional.empty(), dataDisk, walDisk, Optional.empty()).withSpace(space);
     }
 
     /** The same with these disks. */
     public ResourceHeadroom withDisks(Optional<Disk> data, Optional<Disk> wal) {
-        return new ResourceHeadroom(connections, data, wal, behind, space, age);
+        return with().dataDisk(data).walDisk(wal).build();
     }
 
     public ResourceHeadroom with(DiskReport report) {
-        return new ResourceHeadroom(connections, dataDisk, walDisk, behind, Optional.of(report), age);
+        return withSpace(Optional.of(report));
     }
 }

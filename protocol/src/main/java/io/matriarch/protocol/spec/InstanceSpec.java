@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -15,21 +16,17 @@ import java.util.Optional;
  * @param tags absent in older journals
  * @param own absent where it has all settings of its cluster
  */
+@Withers
 public record InstanceSpec(
         InstanceId id,
         NodeAddress address,
         DeclaredRole role,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceTags> tags,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceOverrides> own) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceOverrides> own) implements InstanceSpecBuilder.With {
 
     /** Without tags. */
     public InstanceSpec(InstanceId id, NodeAddress address, DeclaredRole role) {
-        this(id, address, role, Optional.empty());
-    }
-
-    /** One with the settings of its cluster. */
-    public InstanceSpec(InstanceId id, NodeAddress address, DeclaredRole role, Optional<InstanceTags> tags) {
-        this(id, address, role, tags, Optional.empty());
+        this(id, address, role, Optional.empty(), Optional.empty());
     }
 
     /** What the settings of its cluster are on this instance. */
@@ -39,7 +36,7 @@ public record InstanceSpec(
 
     /** The same with other settings of its own. */
     public InstanceSpec with(Optional<InstanceOverrides> other) {
-        return new InstanceSpec(id, address, role, tags, other);
+        return withOwn(other);
     }
 
     /** Its Patroni tags. */
@@ -61,7 +58,7 @@ public record InstanceSpec(
     public InstanceSpec inZone(String zone) {
         var old = tags.orElse(InstanceTags.NONE);
         var moved = new InstanceTags(old.offlineQuery(), old.weight(), old.patroni(), old.delay(), Optional.of(zone));
-        return new InstanceSpec(id, address, role, Optional.of(moved), own);
+        return withTags(Optional.of(moved));
     }
 
     /** Whether it may ever be promoted. */

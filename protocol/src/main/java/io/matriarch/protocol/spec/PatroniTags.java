@@ -50,18 +50,6 @@ public record PatroniTags(
                 .map(names -> Collections.unmodifiableSortedSet(new TreeSet<>(names)));
     }
 
-    /** With {@code others} that are all strings. */
-    public PatroniTags(
-            boolean nofailover,
-            boolean noloadbalance,
-            boolean nosync,
-            boolean clonefrom,
-            Optional<InstanceId> replicatefrom,
-            Optional<Integer> priority,
-            Optional<SortedMap<String, String>> others) {
-        this(nofailover, noloadbalance, nosync, clonefrom, replicatefrom, priority, others, Optional.empty());
-    }
-
     /** Without a priority or tags of the user's own. */
     public PatroniTags(
             boolean nofailover,
@@ -69,7 +57,7 @@ public record PatroniTags(
             boolean nosync,
             boolean clonefrom,
             Optional<InstanceId> replicatefrom) {
-        this(nofailover, noloadbalance, nosync, clonefrom, replicatefrom, Optional.empty(), Optional.empty());
+        this(nofailover, noloadbalance, nosync, clonefrom, replicatefrom, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The tag {@code sync_priority}: standbys with a higher one are preferred as synchronous standbys, and 0 is {@code nosync}. */

@@ -79,12 +79,7 @@ public record HostEligibility(ClusterState state, InstanceState member) {
 
     private InstanceSpec neverPromoted() {
         var spec = member.spec();
-        return new InstanceSpec(
-                spec.id(),
-                spec.address(),
-                spec.role().mayBePromoted() ? DeclaredRole.OFFLINE : spec.role(),
-                spec.tags(),
-                spec.own());
+        return spec.withRole(spec.role().mayBePromoted() ? DeclaredRole.OFFLINE : spec.role());
     }
 
     private Optional<MemberStatus> status() {
