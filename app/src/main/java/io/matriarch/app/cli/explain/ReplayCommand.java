@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.explain;
 
+import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.app.cli.client.ClientCommand;
@@ -52,13 +53,7 @@ public final class ReplayCommand extends ClientCommand {
     private boolean verify;
 
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private Output output = Output.text;
-
-    /** Lower case, as on the command line. */
-    enum Output {
-        text,
-        json
-    }
+    private OutputFormat output = OutputFormat.text;
 
     public ReplayCommand(Shell shell) {
         super(shell);

@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.explain;
 
+import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
@@ -48,7 +49,7 @@ public final class RiskCommand extends ClientCommand {
     private @Nullable ClusterName cluster;
 
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private ReplayCommand.Output output = ReplayCommand.Output.text;
+    private OutputFormat output = OutputFormat.text;
 
     public RiskCommand(Shell shell) {
         super(shell);
@@ -57,7 +58,7 @@ public final class RiskCommand extends ClientCommand {
     @Override
     public int run(ServerClient server) {
         var path = cluster == null ? "/v1/risk" : Paths.cluster(cluster) + "/risk";
-        if (output == ReplayCommand.Output.json) {
+        if (output == OutputFormat.json) {
             shell().say(server.get(path, JsonNode.class).toPrettyString());
         } else {
             (cluster == null ? fleet(server.get(path, Risk[].class)) : details(server.get(path, Risk.class)))

@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.explain;
 
+import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
@@ -57,7 +58,7 @@ public final class SlaCommand extends ClientCommand {
     private @Nullable String until;
 
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private ReplayCommand.Output output = ReplayCommand.Output.text;
+    private OutputFormat output = OutputFormat.text;
 
     public SlaCommand(Shell shell) {
         super(shell);

@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.host;
 
+import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Subcommand;
@@ -46,13 +47,7 @@ public final class DoctorCommand implements Subcommand, Callable<Integer> {
     private @Nullable Path inventory;
 
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private Output output = Output.text;
-
-    /** Lower case, as on the command line. */
-    enum Output {
-        text,
-        json
-    }
+    private OutputFormat output = OutputFormat.text;
 
     @Override
     public Integer call() {

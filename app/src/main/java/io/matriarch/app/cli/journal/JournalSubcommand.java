@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.journal;
 
+import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
@@ -30,12 +31,6 @@ abstract class JournalSubcommand implements Callable<Integer> {
 
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
 
-    /** Lower case, as on the command line. */
-    enum Output {
-        text,
-        json
-    }
-
     /** The result as text and as JSON. */
     record Result(List<String> lines, ObjectNode json) {}
 
@@ -47,7 +42,7 @@ abstract class JournalSubcommand implements Callable<Integer> {
     private boolean help;
 
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private Output output = Output.text;
+    private OutputFormat output = OutputFormat.text;
 
     private final Shell shell;
     private long nextProgressAt;

@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.status;
 
+import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -57,7 +58,7 @@ public final class EventsCommand extends ClientCommand {
     private boolean follow;
 
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
-    private Output output = Output.text;
+    private OutputFormat output = OutputFormat.text;
 
     @Option(
             names = "--from",
@@ -85,12 +86,6 @@ public final class EventsCommand extends ClientCommand {
             description =
                     "Only events of these comma-separated types, e.g. leader-suspected. A first word such as failover matches all that begin with it.")
     private List<String> types = new ArrayList<>();
-
-    /** Lower case, as on the command line. */
-    enum Output {
-        text,
-        json
-    }
 
     private final EventPrinter printer;
 
