@@ -1,5 +1,6 @@
 package io.matriarch.core.catalog;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.catalog.CatalogOrder;
@@ -31,9 +32,11 @@ public final class CatalogProgress {
     private CatalogProgress() {}
 
     /** What follows from the report of a healthy primary. */
-    public static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
+    public static List<ClusterEvent> events(DecisionContext context) {
+        var state = context.state();
+        var now = context.now();
         var leader = state.leader().orElseThrow();
-        var report = report(observations, leader);
+        var report = report(context.observations(), leader);
         var catalog = CatalogState.of(state);
         var events = new ArrayList<ClusterEvent>();
         catalog.order()
@@ -50,7 +53,9 @@ public final class CatalogProgress {
     }
 
     /** The message for the primary, until it reports that it has the open generation. */
-    public static Optional<ToAgent.ChangeCatalog> message(ClusterState state, Observations observations, Instant now) {
+    public static Optional<ToAgent.ChangeCatalog> message(DecisionContext context) {
+        var state = context.state();
+        var observations = context.observations();
         var open = CatalogState.of(state).order();
         if (open.isEmpty()
                 || state.lifecycle() != Lifecycle.MANAGED
@@ -58,7 +63,7 @@ public final class CatalogProgress {
                 || state.isStandby()
                 || state.change().isPresent()
                 || state.handsOff().isPresent()
-                || obstacle(state, open.get(), now).isPresent()) {
+                || obstacle(state, open.get(), context.now()).isPresent()) {
             return Optional.empty();
         }
         return state.leader()

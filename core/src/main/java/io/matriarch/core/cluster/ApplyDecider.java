@@ -87,7 +87,7 @@ public record ApplyDecider(ClusterState state, Observations observations, Instan
         var rollout = rollout(after(events), events);
         var next = after(events);
         var promotion =
-                Promotion.event(next, observations, now, ids).filter(_ -> !JournalGap.exists(state, observations));
+                Promotion.event(new DecisionContext(next, observations, now, ids)).filter(_ -> !JournalGap.exists(state, observations));
         promotion.ifPresent(events::add);
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
     }

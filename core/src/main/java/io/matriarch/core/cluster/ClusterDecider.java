@@ -194,7 +194,7 @@ public final class ClusterDecider {
             case ClusterCommand.StartJob c -> new JobDecider(context, c).decide();
             case ClusterCommand.Site c -> new SiteDecider(context).decide(c.request());
             case ClusterCommand.Host c -> new HostDecider(context, RULES, c.instance()).decide(c.request());
-            case ClusterCommand.Rotate c -> RotationProgress.start(state, observations, now, ids);
+            case ClusterCommand.Rotate c -> RotationProgress.start(context);
             case ClusterCommand.Abort c -> RunningOperations.abort(context, c);
         };
     }

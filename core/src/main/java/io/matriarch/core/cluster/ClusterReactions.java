@@ -96,7 +96,7 @@ public final class ClusterReactions {
         var context = new DecisionContext(state, observations, now, ids);
         return switch (state.lifecycle()) {
             case UNKNOWN, REMOVED -> Reaction.none();
-            case LEAVING -> RemovalProgress.react(state, observations, now);
+            case LEAVING -> RemovalProgress.react(context);
             case MANAGED ->
                 ofSite(context, SiteProgress::recordOfHosts)
                         .or(() -> JournalRecovery.react(state, observations, now))
@@ -172,7 +172,7 @@ public final class ClusterReactions {
     }
 
     private List<ClusterEvent> endedTasks() {
-        var ended = TaskProgress.events(state, observations, now, task -> !byAgent || AgentReactions.supervises(task));
+        var ended = TaskProgress.events(context, task -> !byAgent || AgentReactions.supervises(task));
         return ended.isEmpty() && !byAgent ? TaskProgress.expired(context) : ended;
     }
 
@@ -212,7 +212,7 @@ public final class ClusterReactions {
 
     private Reaction withLeader(Leadership leader) {
         var recorded = SyncStandbyChoice.fromEtcd(state, leader, observations, now)
-                .or(() -> HostProgress.software(state, observations, now));
+                .or(() -> HostProgress.software(context));
         if (recorded.isPresent()) {
             return Reaction.of(recorded.get());
         }
@@ -228,12 +228,12 @@ public final class ClusterReactions {
             FirstWrite.completion(leader, observations, now).ifPresent(events::add);
         }
         if (events.isEmpty() && !byAgent) {
-            Promotion.event(state, observations, now, ids).ifPresent(events::add);
+            Promotion.event(context).ifPresent(events::add);
         }
         if (events.isEmpty()) {
-            events.addAll(byAgent ? List.of() : RebuildProgress.events(state, observations, now));
+            events.addAll(byAgent ? List.of() : RebuildProgress.events(context));
             events.addAll(endedTasks());
-            events.addAll(byAgent ? List.of() : HealthProgress.events(state, observations, now));
+            events.addAll(byAgent ? List.of() : HealthProgress.events(context));
             events.addAll(byAgent ? List.of() : IntegrityProgress.events(context));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Healthy) {
@@ -259,8 +259,8 @@ public final class ClusterReactions {
             RotationProgress.event(context, leader).ifPresent(events::add);
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
-            events.addAll(CatalogProgress.events(state, observations, now));
-            events.addAll(ConsumerProgress.events(state, observations, now));
+            events.addAll(CatalogProgress.events(context));
+            events.addAll(ConsumerProgress.events(context));
         }
         if (events.isEmpty() && !byAgent) {
             events.addAll(HostProgress.events(context, ClusterDecider.RULES));

@@ -73,7 +73,7 @@ public final class Idleness {
                         .isPresent()
                 && !JournalGap.exists(state, observations)
                 && !CatalogState.of(state).awaitsPrimary()
-                && CatalogProgress.message(state, observations, context.now()).isEmpty()
+                && CatalogProgress.message(context).isEmpty()
                 && JobAssignments.of(context).isEmpty();
     }
 

@@ -47,11 +47,11 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     private static final List<String> PROXIES = List.of("haproxy", "pgbouncer", "pgbouncer-leader");
 
     /** Records a change of a host's software. It comes before all other decisions, which depend on it. */
-    public static Optional<ClusterEvent> software(ClusterState state, Observations observations, Instant now) {
-        for (var member : state.instances().values()) {
-            var found = observations.node(member.id()).currentReport().flatMap(report -> unrecorded(member, report));
+    public static Optional<ClusterEvent> software(DecisionContext context) {
+        for (var member : context.state().instances().values()) {
+            var found = context.observations().node(member.id()).currentReport().flatMap(report -> unrecorded(member, report));
             if (found.isPresent()) {
-                return Optional.of(new HostSoftwareChanged(member.id(), found.get(), now));
+                return Optional.of(new HostSoftwareChanged(member.id(), found.get(), context.now()));
             }
         }
         return Optional.empty();

@@ -1,5 +1,6 @@
 package io.matriarch.core.instance;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.disk.DiskFullSwitchover;
 import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
@@ -27,7 +28,10 @@ public final class HealthProgress {
 
     private HealthProgress() {}
 
-    public static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
+    public static List<ClusterEvent> events(DecisionContext context) {
+        var state = context.state();
+        var observations = context.observations();
+        var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             DiskFullSwitchover.space(observations.node(instance.id()))

@@ -1,5 +1,6 @@
 package io.matriarch.core.instance;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildRefused;
@@ -17,10 +18,11 @@ public final class RebuildProgress {
 
     private RebuildProgress() {}
 
-    public static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
+    public static List<ClusterEvent> events(DecisionContext context) {
+        var now = context.now();
         var events = new ArrayList<ClusterEvent>();
-        for (var instance : state.instances().values()) {
-            var reported = observations
+        for (var instance : context.state().instances().values()) {
+            var reported = context.observations()
                     .node(instance.id())
                     .currentReport()
                     .flatMap(AgentReport::storage)

@@ -1,5 +1,6 @@
 package io.matriarch.core.instance;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.journal.JournalGap;
@@ -16,7 +17,10 @@ public final class RemovalProgress {
 
     private RemovalProgress() {}
 
-    public static Reaction react(ClusterState state, Observations observations, Instant now) {
+    public static Reaction react(DecisionContext context) {
+        var state = context.state();
+        var observations = context.observations();
+        var now = context.now();
         var removal = state.removal().orElseThrow();
         if (JournalGap.needsInventory(state, observations)) {
             // Nothing is sent to the agents: what runs on these hosts may be a later cluster of the same name.

@@ -23,8 +23,10 @@ public final class TaskProgress {
 
     private TaskProgress() {}
 
-    public static List<ClusterEvent> events(
-            ClusterState state, Observations observations, Instant now, Predicate<InstanceTask> which) {
+    public static List<ClusterEvent> events(DecisionContext context, Predicate<InstanceTask> which) {
+        var state = context.state();
+        var observations = context.observations();
+        var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (instance.task().filter(which).isPresent()) {

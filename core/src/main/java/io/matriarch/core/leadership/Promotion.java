@@ -1,5 +1,6 @@
 package io.matriarch.core.leadership;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.failover.CandidateRanking;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.failover.LeaderCondition;
@@ -29,8 +30,10 @@ public final class Promotion {
 
     private Promotion() {}
 
-    public static Optional<PromotionStarted> event(
-            ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+    public static Optional<PromotionStarted> event(DecisionContext context) {
+        var state = context.state();
+        var observations = context.observations();
+        var now = context.now();
         var isWanted = state.isStandby()
                 && state.settings().databaseSettings().upstream().isEmpty();
         if (!isWanted || state.change().isPresent() || observations.key() instanceof LeaderKey.Unknown) {
@@ -44,7 +47,7 @@ public final class Promotion {
                     ? substitute(state, observations, leader.instance(), now)
                     : Optional.of(leader.instance()).filter(_ -> isHealthy);
             return member.map(chosen -> new PromotionStarted(
-                    ids.next(),
+                    context.ids().next(),
                     observations.nextAfter(state.epoch()),
                     chosen,
                     state.upstream().orElseThrow(),

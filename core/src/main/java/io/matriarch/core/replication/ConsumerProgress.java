@@ -1,5 +1,6 @@
 package io.matriarch.core.replication;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -20,7 +21,10 @@ public final class ConsumerProgress {
     private ConsumerProgress() {}
 
     /** An event for each finding that is not in the journal yet. */
-    public static List<ClusterEvent> events(ClusterState state, Observations observations, Instant now) {
+    public static List<ClusterEvent> events(DecisionContext context) {
+        var state = context.state();
+        var observations = context.observations();
+        var now = context.now();
         var primary = state.leader().orElseThrow().instance();
         var events = new ArrayList<ClusterEvent>();
         reported(state, observations, Condition.Code.CONSUMER_AHEAD)

@@ -45,8 +45,9 @@ public final class RotationProgress {
         this.step = step;
     }
 
-    public static Decision start(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
-        var refusal = refusal(state, observations);
+    public static Decision start(DecisionContext context) {
+        var state = context.state();
+        var refusal = refusal(state, context.observations());
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
@@ -57,10 +58,10 @@ public final class RotationProgress {
         if (state.settings().sidecars().metrics().isPresent() && kept.isEmpty()) {
             roles.add(monitor);
         }
-        var operation = ids.next();
+        var operation = context.ids().next();
         var note = kept.map(why -> "%s keeps its password, because %s".formatted(monitor, why));
         return new Decision.Accepted(
-                Optional.of(operation), List.of(new PasswordRotationStarted(operation, roles, note, now)));
+                Optional.of(operation), List.of(new PasswordRotationStarted(operation, roles, note, context.now())));
     }
 
     private static Optional<Refusal> refusal(ClusterState state, Observations observations) {

@@ -1,5 +1,6 @@
 package io.matriarch.core.catalog;
 
+import io.matriarch.core.decision.DecisionContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.Decision;
@@ -198,8 +199,8 @@ class CatalogDecisionsTest {
         var scene = Scene.aCluster().commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
         var later = scene.now().plus(CatalogProgress.LIMIT).plusSeconds(1);
 
-        assertThat(CatalogProgress.message(scene.state(), scene.seen(), later)).isEmpty();
-        assertThat(CatalogProgress.events(scene.state(), scene.seen(), later))
+        assertThat(CatalogProgress.message(DecisionContext.preview(scene.state(), scene.seen(), later))).isEmpty();
+        assertThat(CatalogProgress.events(DecisionContext.preview(scene.state(), scene.seen(), later)))
                 .singleElement()
                 .isInstanceOf(CatalogChangeAbandoned.class);
     }
@@ -268,7 +269,7 @@ class CatalogDecisionsTest {
     }
 
     private static Optional<ToAgent.ChangeCatalog> message(Scene scene) {
-        return CatalogProgress.message(scene.state(), scene.seen(), scene.now());
+        return CatalogProgress.message(DecisionContext.preview(scene.state(), scene.seen(), scene.now()));
     }
 
     private static <T> List<T> events(Scene scene, Class<T> type) {

@@ -1,5 +1,6 @@
 package io.matriarch.core.cluster;
 
+import io.matriarch.core.decision.DecisionContext;
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -168,7 +169,7 @@ class RestoreProgressTest {
                 .operation();
         scene.agentVanishes(1).leaseRunsOut().workEnded(2, restore, Optional.empty());
 
-        assertThat(TaskProgress.events(scene.state(), scene.seen(), scene.now(), _ -> true))
+        assertThat(TaskProgress.events(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), _ -> true))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         InstanceTaskFailed.class,

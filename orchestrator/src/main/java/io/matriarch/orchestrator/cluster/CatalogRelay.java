@@ -1,5 +1,6 @@
 package io.matriarch.orchestrator.cluster;
 
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.catalog.CatalogProgress;
 import io.matriarch.core.cluster.ClockWatch;
 import io.matriarch.core.observation.Observations;
@@ -25,7 +26,7 @@ public final class CatalogRelay {
     }
 
     public void direct(ClusterState state, Observations seen, Instant now) {
-        var message = CatalogProgress.message(state, seen, now);
+        var message = CatalogProgress.message(DecisionContext.preview(state, seen, now));
         if (message.isPresent() && (!message.equals(sent) || ClockWatch.isDueAgain(sentAt, REPEAT, now))) {
             sentAt = now;
             send.accept(state.leader().orElseThrow().instance(), message.get());
