@@ -34,7 +34,7 @@ final class Demo {
     /** Long enough for a few hundred rows. */
     private static final Duration WARM_UP = Duration.ofSeconds(2);
 
-    private static final int CHANCES = 4;
+    private static final int ATTEMPTS = 4;
 
     private final List<LocalHost> nodes;
     private final Programs programs;
@@ -90,13 +90,13 @@ final class Demo {
 
     /** A crash with a commit in flight ends in a restart instead of a failover, and is then repeated. */
     private boolean play(Fault fault, RunningCluster stage) throws InterruptedException {
-        for (var chance = 1; ; chance++) {
+        for (var attempt = 1; ; attempt++) {
             time.sleep(WARM_UP);
             var outcome = FaultRun.play(fault, stage);
             if (!report(outcome, stage)) {
                 return false;
             }
-            if (!outcome.isRestartInPlace() || chance == CHANCES) {
+            if (!outcome.isRestartInPlace() || attempt == ATTEMPTS) {
                 return true;
             }
             narrator.say("");

@@ -44,14 +44,14 @@ final class DemoProgress {
     }
 
     private void tell(RowBody row) {
-        var news = news(row);
-        if (!news.isEmpty() && !news.equals(toldOf.put(row.instance(), news))) {
-            narrator.progress("%s: %s".formatted(row.instance(), news));
+        var progress = progressOf(row);
+        if (!progress.isEmpty() && !progress.equals(toldOf.put(row.instance(), progress))) {
+            narrator.progress("%s: %s".formatted(row.instance(), progress));
         }
     }
 
     /** The instance's running task, if any. */
-    private static String news(RowBody row) {
+    private static String progressOf(RowBody row) {
         var note = row.note().orElse("");
         if (row.state().equals("connecting")) {
             // The note begins with "not attached", which is expected here.

@@ -48,7 +48,7 @@ record RunningCluster(
 
     /** A fault before every standby is synchronous could need an operator. */
     static boolean isHealthy(List<RowBody> rows) {
-        return rows.stream().allMatch(row -> row.isWell() && row.synchronous().orElse(true))
+        return rows.stream().allMatch(row -> row.isHealthy() && row.synchronous().orElse(true))
                 && !RowBody.awaitSynchronousStandby(rows);
     }
 }

@@ -35,10 +35,10 @@ final class ConsentTest {
     private record Result(int exitCode, String out, String err) {}
 
     ConsentTest() throws Exception {
-        api.clusters.append(Scene.CLUSTER, Scene.historyOfAWellCluster().toArray(ClusterEvent[]::new));
+        api.clusters.append(Scene.CLUSTER, Scene.historyOfAHealthyCluster().toArray(ClusterEvent[]::new));
         api.clusters.reactToRequests((_, request) -> {
             var planned =
-                    PlannedDecision.of(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), request);
+                    PlannedDecision.of(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), request);
             if (!request.dryRun() && planned.decision() instanceof Decision.Accepted) {
                 carriedOut.add(request.command().word());
             }

@@ -69,7 +69,7 @@ class ExplainCommandsTest {
 
     private void given(Scene scene) {
         api.clusters.append(Scene.CLUSTER, Failures.journal(scene).toArray(ClusterEvent[]::new));
-        api.clusters.observe(LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty()));
+        api.clusters.observe(LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty()));
         api.setNow(scene.now().plusSeconds(100));
     }
 
@@ -178,7 +178,7 @@ class ExplainCommandsTest {
         assertThat(RowBody.awaitSynchronousStandby(rows())).isFalse();
 
         scene.recorded(StandbyRecord.settled(new Epoch(1), StandbySet.NONE), 9);
-        api.clusters.observe(LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty()));
+        api.clusters.observe(LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty()));
 
         assertThat(matriarch("list").out()).contains("alone").doesNotContain(" sync");
         assertThat(RowBody.awaitSynchronousStandby(rows())).isTrue();

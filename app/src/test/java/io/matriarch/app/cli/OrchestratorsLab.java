@@ -167,7 +167,7 @@ final class OrchestratorsLab implements AutoCloseable {
             return node.map(each -> each.api().cluster())
                     .filter(cluster -> cluster.operations().isEmpty()
                             && cluster.suspectedSince().isEmpty()
-                            && cluster.rows().stream().allMatch(row -> row.isWell()))
+                            && cluster.rows().stream().allMatch(row -> row.isHealthy()))
                     .isPresent();
         });
     }

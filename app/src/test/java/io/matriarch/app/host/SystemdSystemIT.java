@@ -316,7 +316,7 @@ final class SystemdSystemIT {
     private void awaitHealthy() {
         Eventually.asserting(LIMIT, () -> {
             var cluster = api.cluster();
-            assertThat(cluster.rows()).hasSize(ALL.size()).allMatch(row -> row.isWell());
+            assertThat(cluster.rows()).hasSize(ALL.size()).allMatch(row -> row.isHealthy());
             assertThat(cluster.operations()).isEmpty();
             assertThat(cluster.suspectedSince()).isEqualTo(Optional.empty());
         });

@@ -281,7 +281,7 @@ final class ClusterLifeSystemIT {
         lab.await("a healthy cluster with no operation", () -> {
             var seen = lab.cluster(NAME);
             return seen.suspectedSince().isEmpty()
-                    && seen.rows().stream().filter(RowBody::isWell).count() == running.size()
+                    && seen.rows().stream().filter(RowBody::isHealthy).count() == running.size()
                     && seen.operations().stream()
                             .allMatch(operation -> operation.kind().equals("major-upgrade-unconfirmed"));
         });

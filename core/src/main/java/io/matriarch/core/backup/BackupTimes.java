@@ -37,18 +37,18 @@ final class BackupTimes {
      * @param ordered when the calendar last started a backup
      */
     static Optional<BackupType> due(
-            ClusterState state, Observations observations, Instant last, Instant ordered, Instant now) {
+            ClusterState state, Observations observed, Instant last, Instant ordered, Instant now) {
         var declared = state.settings().sidecars().backups();
         if (declared.isEmpty() || state.leader().isEmpty() || state.isStandby()) {
             return Optional.empty();
         }
         var leader = state.leader().get();
-        var archive = observations
+        var archive = observed
                 .node(leader.instance())
                 .currentReport()
                 .flatMap(AgentReport::archive)
-                .filter(_ -> !hasDamagedBackups(observations.node(leader.instance())));
-        var onHost = HostAge.onHost(observations.node(leader.instance()), leader.since());
+                .filter(_ -> !hasDamagedBackups(observed.node(leader.instance())));
+        var onHost = HostAge.onHost(observed.node(leader.instance()), leader.since());
         return due(declared.get(), leader.since(), onHost, archive, last, ordered, now);
     }
 

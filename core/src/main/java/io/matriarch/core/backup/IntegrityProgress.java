@@ -20,7 +20,7 @@ public final class IntegrityProgress {
         var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            var node = context.observations().node(instance.id());
+            var node = context.observed().node(instance.id());
             if (node.currentReport().isEmpty()) {
                 continue;
             }

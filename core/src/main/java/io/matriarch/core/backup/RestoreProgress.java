@@ -27,24 +27,24 @@ public final class RestoreProgress {
     private RestoreProgress() {}
 
     public static List<ClusterEvent> events(
-            ClusterState state, Observations observations, InstanceState instance, Instant now) {
+            ClusterState state, Observations observed, InstanceState instance, Instant now) {
         var task = instance.task().orElseThrow();
-        var outcome = observations.node(instance.id()).report().flatMap(report -> report.outcomeOf(task.operation()));
+        var outcome = observed.node(instance.id()).report().flatMap(report -> report.outcomeOf(task.operation()));
         if (outcome.isEmpty()) {
             return List.of();
         }
         var failure = outcome.get()
                 .failure()
                 .or(() -> overtaken(state, task))
-                .or(() -> unfenced(state, observations, instance.id(), now));
+                .or(() -> unfenced(state, observed, instance.id(), now));
         if (failure.isPresent()) {
             return List.of(OperationEndings.failed(instance.id(), task, failure.get(), now));
         }
         // The agent stops PostgreSQL and replaces the data directory before it asks for the leader key.
-        return state.change().isPresent() || observations.key() instanceof LeaderKey.Unknown
+        return state.change().isPresent() || observed.key() instanceof LeaderKey.Unknown
                 ? List.of()
                 : CatalogDecisions.onRestore(
-                        state, new FailoverDecision(state, observations, now).afterRestore(instance.id(), task));
+                        state, new FailoverDecision(state, observed, now).afterRestore(instance.id(), task));
     }
 
     /**
@@ -61,11 +61,11 @@ public final class RestoreProgress {
 
     /** A reachable primary stops when it is told to. An unreachable one has to be fenced. */
     private static Optional<String> unfenced(
-            ClusterState state, Observations observations, InstanceId instance, Instant now) {
+            ClusterState state, Observations observed, InstanceId instance, Instant now) {
         return state.leader()
                 .filter(leader -> !leader.instance().equals(instance)
-                        && !observations.node(leader.instance()).isAttached())
-                .flatMap(leader -> FailoverPolicy.signsOfLife(state, leader, observations, now)
+                        && !observed.node(leader.instance()).isAttached())
+                .flatMap(leader -> FailoverPolicy.signsOfLife(state, leader, observed, now)
                         .map(why -> "%s may still accept writes: %s".formatted(leader.instance(), why)));
     }
 

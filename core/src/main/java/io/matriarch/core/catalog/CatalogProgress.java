@@ -36,7 +36,7 @@ public final class CatalogProgress {
         var state = context.state();
         var now = context.now();
         var leader = state.leader().orElseThrow();
-        var report = report(context.observations(), leader);
+        var report = report(context.observed(), leader);
         var catalog = CatalogState.of(state);
         var events = new ArrayList<ClusterEvent>();
         catalog.order()
@@ -55,7 +55,7 @@ public final class CatalogProgress {
     /** The message for the primary, until it reports that it has the open generation. */
     public static Optional<ToAgent.ChangeCatalog> message(DecisionContext context) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var open = CatalogState.of(state).order();
         if (open.isEmpty()
                 || state.lifecycle() != Lifecycle.MANAGED
@@ -67,19 +67,19 @@ public final class CatalogProgress {
             return Optional.empty();
         }
         return state.leader()
-                .filter(leader -> server(observations, leader)
+                .filter(leader -> server(observed, leader)
                         .filter(PostgresReport::isWritable)
                         .isPresent())
-                .filter(leader -> !hasLaterEpoch(state, observations, leader))
+                .filter(leader -> !hasLaterEpoch(state, observed, leader))
                 .filter(leader ->
-                        progress(report(observations, leader), open.get()).isEmpty())
+                        progress(report(observed, leader), open.get()).isEmpty())
                 .map(leader -> new ToAgent.ChangeCatalog(
                         open.get(), state.settingsOf(leader.instance()).databaseObjectsDigest()));
     }
 
     /** The journal is older than the cluster then, and the generation may have ended since. */
-    private static boolean hasLaterEpoch(ClusterState state, Observations observations, Leadership leader) {
-        return observations
+    private static boolean hasLaterEpoch(ClusterState state, Observations observed, Leadership leader) {
+        return observed
                 .node(leader.instance())
                 .currentReport()
                 .filter(report -> state.epoch().isBefore(report.accepted()))
@@ -128,15 +128,15 @@ public final class CatalogProgress {
         return report.progress().filter(progress -> progress.rest().continues(order));
     }
 
-    private static CatalogReport report(Observations observations, Leadership leader) {
-        return server(observations, leader)
+    private static CatalogReport report(Observations observed, Leadership leader) {
+        return server(observed, leader)
                 .flatMap(PostgresReport::parameters)
                 .flatMap(ParameterReport::contents)
                 .flatMap(DatabaseObjectsReport::catalog)
                 .orElse(CatalogReport.NONE);
     }
 
-    private static Optional<PostgresReport> server(Observations observations, Leadership leader) {
-        return observations.node(leader.instance()).currentReport().map(AgentReport::postgres);
+    private static Optional<PostgresReport> server(Observations observed, Leadership leader) {
+        return observed.node(leader.instance()).currentReport().map(AgentReport::postgres);
     }
 }

@@ -40,24 +40,24 @@ public final class AgentReactions {
     }
 
     /** The next step, by the policy of the orchestrator. */
-    public static Reaction react(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
-        return mayDecideOn(state) && !isOutdated(state, observations) && !awaitsDemotedPrimary(state, observations, now)
-                ? ClusterReactions.failoverAndRejoin(state, observations, now, ids)
+    public static Reaction react(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
+        return mayDecideOn(state) && !isOutdated(state, observed) && !awaitsDemotedPrimary(state, observed, now)
+                ? ClusterReactions.failoverAndRejoin(state, observed, now, ids)
                 : Reaction.none();
     }
 
     /** Every epoch is in etcd before a member receives it, unless etcd was restored from a snapshot. */
-    private static boolean isOutdated(ClusterState state, Observations observations) {
-        return observations.nodes().values().stream()
+    private static boolean isOutdated(ClusterState state, Observations observed) {
+        return observed.nodes().values().stream()
                 .flatMap(node -> node.report().stream())
                 .anyMatch(report -> state.epoch().isBefore(report.accepted()));
     }
 
     /** A new decider sees that the primary has released the leader key before that primary has had time to report. */
-    private static boolean awaitsDemotedPrimary(ClusterState state, Observations observations, Instant now) {
+    private static boolean awaitsDemotedPrimary(ClusterState state, Observations observed, Instant now) {
         return state.change().orElse(null) instanceof LeadershipChange.Switchover switchover
-                && observations.node(switchover.from()).report().isEmpty()
-                && now.isBefore(observations
+                && observed.node(switchover.from()).report().isEmpty()
+                && now.isBefore(observed
                         .startedAt()
                         .plus(Timings.of(state.settings()).silence()));
     }
@@ -69,10 +69,10 @@ public final class AgentReactions {
         return !task.kind().removes() && task.kind() != TaskKind.RESTORE;
     }
 
-    /** {@code seen} after a report that arrived through etcd. */
+    /** {@code observed} after a report that arrived through etcd. */
     public static Observations reported(
-            ClusterState state, Observations observations, AgentReport report, Instant now) {
-        return ReportIntake.add(state, observations, report.instance(), report, now);
+            ClusterState state, Observations observed, AgentReport report, Instant now) {
+        return ReportIntake.add(state, observed, report.instance(), report, now);
     }
 
     /**
@@ -82,20 +82,20 @@ public final class AgentReactions {
      * @param requestReports whether the policy waits for fresh reports
      */
     public static AgentOrders orders(
-            ClusterState state, Observations observations, AgentOrders before, boolean requestReports, Instant now) {
+            ClusterState state, Observations observed, AgentOrders before, boolean requestReports, Instant now) {
         var assignments = new TreeMap<>(before.assignments());
         var tasks = new TreeMap<InstanceId, ToAgent.Perform>();
-        if (ChangeProgress.maySendAssignments(state, observations, now)) {
+        if (ChangeProgress.maySendAssignments(state, observed, now)) {
             for (var instance : state.instances().values()) {
                 var id = instance.id();
-                if (!ChangeProgress.isHeldBack(state, observations, id, now)) {
+                if (!ChangeProgress.isHeldBack(state, observed, id, now)) {
                     var last = Optional.ofNullable(assignments.get(id));
                     Assignments.of(state, id)
                             .ifPresent(wanted -> assignments.put(
                                     id,
                                     CascadingReplication.directUntilUpstreamStreams(
-                                            state, wanted, last, observations)));
-                    AgentTasks.work(state, observations, instance)
+                                            state, wanted, last, observed)));
+                    AgentTasks.work(state, observed, instance)
                             .filter(task ->
                                     task.work() == ToAgent.Work.RESTART || task.work() == ToAgent.Work.CHECKPOINT)
                             .ifPresent(task -> tasks.put(id, task));

@@ -35,8 +35,8 @@ public final class AgentTasks {
      * Data is deleted only after its server has stopped.
      */
     public static Optional<ToAgent.Perform> work(
-            ClusterState state, Observations observations, InstanceState instance) {
-        var node = observations.node(instance.id());
+            ClusterState state, Observations observed, InstanceState instance) {
+        var node = observed.node(instance.id());
         if (state.removal().isPresent()) {
             var removal = state.removal().get();
             return removal.deleteData() ? deletion(state, instance.id(), node, removal.operation()) : Optional.empty();
@@ -44,7 +44,7 @@ public final class AgentTasks {
         return checkpointBeforeSwitch(state, instance.id())
                 .or(() -> instance.task().flatMap(task -> work(state, instance.id(), node, task)))
                 .filter(work -> mayBegin(
-                        DecisionContext.preview(state, observations, observations.startedAt()), instance.id(), work));
+                        DecisionContext.preview(state, observed, observed.startedAt()), instance.id(), work));
     }
 
     /** The checkpoint follows the prewarming, so that little is written after it. */
@@ -85,7 +85,7 @@ public final class AgentTasks {
         var context = drain.context();
         var successor = successor(context.state());
         if (!skipsCheckpoint(drain)
-                && context.observations()
+                && context.observed()
                         .node(drain.instance())
                         .currentReport()
                         .flatMap(report -> report.outcomeOf(drain.operation()))
@@ -95,7 +95,7 @@ public final class AgentTasks {
         return drain.order()
                 .filter(_ -> successor.equals(SitePair.LINK)
                         ? new SiteProgress(context).isReadyToStop()
-                        : Streaming.isConfirmedNow(context.state(), context.observations(), successor, context.now()))
+                        : Streaming.isConfirmedNow(context.state(), context.observed(), successor, context.now()))
                 .filter(_ -> !(context.state().change().orElse(null) instanceof LeadershipChange.Switchover change)
                         || new SwitchoverLease(context, change).allowsStop());
     }

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides {@code apply} and the addition of an instance. */
-public record ApplyDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+public record ApplyDecider(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
 
     public Decision register(ClusterSpec spec) {
         var events = new ArrayList<ClusterEvent>();
@@ -83,11 +83,11 @@ public record ApplyDecider(ClusterState state, Observations observations, Instan
         CatalogDecisions.onApply(state, settings, spec, now).ifPresent(events::add);
         spec.etcdDestination()
                 .ifPresent(to ->
-                        events.add(EtcdMoveOperation.start(new DecisionContext(state, observations, now, ids), to)));
+                        events.add(EtcdMoveOperation.start(new DecisionContext(state, observed, now, ids), to)));
         var rollout = rollout(after(events), events);
         var next = after(events);
         var promotion =
-                Promotion.event(new DecisionContext(next, observations, now, ids)).filter(_ -> !JournalGap.exists(state, observations));
+                Promotion.event(new DecisionContext(next, observed, now, ids)).filter(_ -> !JournalGap.exists(state, observed));
         promotion.ifPresent(events::add);
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
     }
@@ -119,10 +119,10 @@ public record ApplyDecider(ClusterState state, Observations observations, Instan
 
     private boolean isAnythingLeftToRollOut() {
         return state.instances().keySet().stream()
-                .flatMap(id -> observations.node(id).postgres().flatMap(PostgresReport::parameters).stream())
+                .flatMap(id -> observed.node(id).postgres().flatMap(PostgresReport::parameters).stream())
                 .anyMatch(parameters -> parameters.awaitsRestart()
                         || !parameters.refused().isEmpty()
-                        || RolloutProgress.awaitsLowerValue(state, observations, parameters));
+                        || RolloutProgress.awaitsLowerValue(state, observed, parameters));
     }
 
     private Optional<String> contradiction(InstanceState known, InstanceSpec declared) {

@@ -30,14 +30,14 @@ public final class ClockWatch {
     public Optional<ClockCorrected> correction(DecisionContext context, Duration gap) {
         var state = context.state();
         var primary = state.leader()
-                .flatMap(leader -> HostAge.of(context.observations().node(leader.instance())));
+                .flatMap(leader -> HostAge.of(context.observed().node(leader.instance())));
         if (primary.filter(host -> host.agreesAfter(Duration.ZERO)).isPresent()) {
             lastTrueTimeline = timeline(state);
         }
         if (gap.abs().compareTo(NOTICEABLE) < 0
                 || isBusy(state)
                 || (primary.isEmpty()
-                        && !context.hasLasted(context.observations().startedAt(), FIRST_REPORT))) {
+                        && !context.hasLasted(context.observed().startedAt(), FIRST_REPORT))) {
             return Optional.empty();
         }
         return Optional.of(new ClockCorrected(

@@ -48,7 +48,7 @@ public final class ClusterDecider {
         @Override
         public Decision decide(DecisionContext context, ClusterCommand command) {
             return ClusterDecider.decide(
-                    context.state(), command, context.observations(), context.now(), context.ids());
+                    context.state(), command, context.observed(), context.now(), context.ids());
         }
 
         @Override
@@ -64,32 +64,32 @@ public final class ClusterDecider {
 
     private final DecisionContext context;
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final IdGenerator ids;
 
-    private ClusterDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
-        this.context = new DecisionContext(state, observations, now, ids);
+    private ClusterDecider(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
+        this.context = new DecisionContext(state, observed, now, ids);
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.now = now;
         this.ids = ids;
     }
 
     /** The answer to {@code command}. */
     public static Decision decide(
-            ClusterState state, ClusterCommand command, Observations observations, Instant now, IdGenerator ids) {
-        return decide(new DecisionContext(state, observations, now, ids), CommandRequest.of(command));
+            ClusterState state, ClusterCommand command, Observations observed, Instant now, IdGenerator ids) {
+        return decide(new DecisionContext(state, observed, now, ids), CommandRequest.of(command));
     }
 
     /** The same with the caller's options. */
     public static Decision decide(DecisionContext context, CommandRequest request) {
         var state = context.state();
         var now = context.now();
-        var decision = new ClusterDecider(state, context.observations(), now, context.ids()).admit(request.command());
+        var decision = new ClusterDecider(state, context.observed(), now, context.ids()).admit(request.command());
         return switch (request.options().noTerminate() ? Drain.withoutTermination(decision, now) : decision) {
             case Decision.Accepted(var operation, var events) ->
-                Guards.refusal(RULES, DecisionContext.preview(state, context.observations(), now), request, events)
+                Guards.refusal(RULES, DecisionContext.preview(state, context.observed(), now), request, events)
                         .map(ClusterDecider::refused)
                         .orElseGet(() -> new Decision.Accepted(operation, FirstWrite.superseding(state, events, now)));
             case Decision.Refused refused -> refused;
@@ -107,7 +107,7 @@ public final class ClusterDecider {
                 return HandoverCommands.start(state, command, now, ids);
             }
             return command instanceof ClusterCommand.Apply(var spec)
-                    ? new ApplyDecider(state, observations, now, ids).register(spec)
+                    ? new ApplyDecider(state, observed, now, ids).register(spec)
                     : refused(new Refusal.NoSuchCluster(state.name()));
         }
         var target = target(command);
@@ -155,8 +155,8 @@ public final class ClusterDecider {
 
     private Decision decide(ClusterCommand command) {
         return switch (command) {
-            case ClusterCommand.Apply c -> new ApplyDecider(state, observations, now, ids).converge(c.spec());
-            case ClusterCommand.AddInstance c -> new ApplyDecider(state, observations, now, ids).add(c.instance());
+            case ClusterCommand.Apply c -> new ApplyDecider(state, observed, now, ids).converge(c.spec());
+            case ClusterCommand.AddInstance c -> new ApplyDecider(state, observed, now, ids).add(c.instance());
             case ClusterCommand.RemoveInstance c ->
                 new HostDecider(context, RULES, c.instance())
                         .underMaintenance()
@@ -165,16 +165,16 @@ public final class ClusterDecider {
             case ClusterCommand.Adopt _, ClusterCommand.Release _ -> HandoverCommands.start(state, command, now, ids);
             case ClusterCommand.Switchover c ->
                 state.isStandby()
-                        ? new LeaderDecider(state, observations, now, ids).switchover(c)
+                        ? new LeaderDecider(state, observed, now, ids).switchover(c)
                         : withInputs(
-                                new LeaderDecider(state, observations, now, ids).switchover(c),
+                                new LeaderDecider(state, observed, now, ids).switchover(c),
                                 new DecisionInputs.Request(true, c.candidate(), false));
             case ClusterCommand.Failover c
             when c.force()
                     && c.candidate()
                             .filter(id -> HostEligibility.of(state, id).needsConsent())
                             .isPresent() ->
-                new ClusterDecider(HostDecider.consenting(state, c.candidate().orElseThrow()), observations, now, ids)
+                new ClusterDecider(HostDecider.consenting(state, c.candidate().orElseThrow()), observed, now, ids)
                         .decide(c);
             case ClusterCommand.Failover c -> failover(c);
             case ClusterCommand.Pause c -> PauseDecider.pause(state, c, now);
@@ -200,7 +200,7 @@ public final class ClusterDecider {
     }
 
     private Decision failover(ClusterCommand.Failover command) {
-        var decider = new LeaderDecider(state, observations, now, ids);
+        var decider = new LeaderDecider(state, observed, now, ids);
         if (decider.prefersSwitchover(command)
                 && admit(new ClusterCommand.Switchover(command.candidate())) instanceof Decision.Accepted switchover) {
             return switchover;
@@ -212,7 +212,7 @@ public final class ClusterDecider {
     private Decision withInputs(Decision decision, DecisionInputs.Request request) {
         return decision instanceof Decision.Accepted(var operation, var events)
                 ? new Decision.Accepted(
-                        operation, RecordedInputs.addTo(events, state, observations, Optional.of(request)))
+                        operation, RecordedInputs.addTo(events, state, observed, Optional.of(request)))
                 : decision;
     }
 
@@ -232,6 +232,6 @@ public final class ClusterDecider {
     }
 
     private TaskDecider tasks() {
-        return new TaskDecider(state, observations, now, ids);
+        return new TaskDecider(state, observed, now, ids);
     }
 }

@@ -76,7 +76,7 @@ public final class ClusterReactions {
 
     private final DecisionContext context;
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final IdGenerator ids;
     /** Whether an agent decides. It does only failover, rejoin and the switchover from a full disk. */
@@ -86,20 +86,20 @@ public final class ClusterReactions {
         this.byAgent = byAgent;
         this.context = context;
         this.state = context.state();
-        this.observations = context.observations();
+        this.observed = context.observed();
         this.now = context.now();
         this.ids = context.ids();
     }
 
     /** The next step. */
-    public static Reaction react(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
-        var context = new DecisionContext(state, observations, now, ids);
+    public static Reaction react(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
+        var context = new DecisionContext(state, observed, now, ids);
         return switch (state.lifecycle()) {
             case UNKNOWN, REMOVED -> Reaction.none();
             case LEAVING -> RemovalProgress.react(context);
             case MANAGED ->
                 ofSite(context, SiteProgress::recordOfHosts)
-                        .or(() -> JournalRecovery.react(state, observations, now))
+                        .or(() -> JournalRecovery.react(state, observed, now))
                         .orElseGet(() -> new ClusterReactions(context, false).ofOrchestrator());
         };
     }
@@ -122,8 +122,8 @@ public final class ClusterReactions {
     }
 
     /** The next step of an agent that holds the decider key. */
-    static Reaction failoverAndRejoin(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
-        var context = new DecisionContext(state, observations, now, ids);
+    static Reaction failoverAndRejoin(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
+        var context = new DecisionContext(state, observed, now, ids);
         return ofSite(context, SiteProgress::urgent).orElseGet(() -> new ClusterReactions(context, true).react());
     }
 
@@ -148,7 +148,7 @@ public final class ClusterReactions {
     private Reaction react() {
         if (state.change().isPresent()) {
             var progress = ChangeProgress.of(
-                            state, observations, now, state.change().get())
+                            state, observed, now, state.change().get())
                     .react();
             return progress.events().isEmpty()
                     ? standbysBeforeSwitchover().map(Reaction::of).orElseGet(() -> withTasks(progress))
@@ -163,7 +163,7 @@ public final class ClusterReactions {
                         && switchover.isBeingPrepared()
                         && !SyncPolicy.of(state.settings()).strict()
                         && conditionOf(state.leader().orElseThrow()) instanceof LeaderCondition.Healthy
-                ? SyncStandbyChoice.event(state, observations, Timings.of(state.settings()), now)
+                ? SyncStandbyChoice.event(state, observed, Timings.of(state.settings()), now)
                 : Optional.empty();
     }
 
@@ -194,7 +194,7 @@ public final class ClusterReactions {
     }
 
     private LeaderCondition conditionOf(Leadership leader) {
-        return LeaderCondition.of(state, leader, observations, Timings.of(state.settings()), now);
+        return LeaderCondition.of(state, leader, observed, Timings.of(state.settings()), now);
     }
 
     /**
@@ -202,16 +202,16 @@ public final class ClusterReactions {
      * reported may have data.
      */
     private Reaction bootstrap() {
-        if (observations.key() instanceof LeaderKey.Unknown) {
+        if (observed.key() instanceof LeaderKey.Unknown) {
             return new Reaction(List.of(), new TreeSet<>(List.of(Assessment.Need.LEADER_KEY)));
         }
-        return new FoundCluster(state, observations, now).silent().isEmpty()
+        return new FoundCluster(state, observed, now).silent().isEmpty()
                 ? JournalRecovery.bootstrapOf(context).map(Reaction::of).orElseGet(Reaction::none)
                 : Reaction.none();
     }
 
     private Reaction withLeader(Leadership leader) {
-        var recorded = SyncStandbyChoice.fromEtcd(state, leader, observations, now)
+        var recorded = SyncStandbyChoice.fromEtcd(state, leader, observed, now)
                 .or(() -> HostProgress.software(context));
         if (recorded.isPresent()) {
             return Reaction.of(recorded.get());
@@ -222,10 +222,10 @@ public final class ClusterReactions {
         var healthChange = suspicionOrRecovery(leader, condition);
         healthChange.ifPresent(events::add);
         var suspected = healthChange.map(state::evolve).orElse(state);
-        var assessed = onAssessment(suspected, leader, FailoverPolicy.assess(suspected, observations, now));
-        events.addAll(RecordedInputs.addTo(assessed.events(), suspected, observations, Optional.empty()));
+        var assessed = onAssessment(suspected, leader, FailoverPolicy.assess(suspected, observed, now));
+        events.addAll(RecordedInputs.addTo(assessed.events(), suspected, observed, Optional.empty()));
         if (events.isEmpty() && state.suspicion().isEmpty()) {
-            FirstWrite.completion(leader, observations, now).ifPresent(events::add);
+            FirstWrite.completion(leader, observed, now).ifPresent(events::add);
         }
         if (events.isEmpty() && !byAgent) {
             Promotion.event(context).ifPresent(events::add);
@@ -237,8 +237,8 @@ public final class ClusterReactions {
             events.addAll(byAgent ? List.of() : IntegrityProgress.events(context));
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Healthy) {
-            events.addAll(MembershipProgress.events(state, observations, timings, now));
-            SyncStandbyChoice.event(state, observations, timings, now).ifPresent(events::add);
+            events.addAll(MembershipProgress.events(state, observed, timings, now));
+            SyncStandbyChoice.event(state, observed, timings, now).ifPresent(events::add);
         }
         if (events.isEmpty() && condition instanceof LeaderCondition.Healthy && !byAgent) {
             events.addAll(RolloutProgress.events(context, ClusterDecider.RULES, leader));
@@ -272,7 +272,7 @@ public final class ClusterReactions {
         return switch (condition) {
             case LeaderCondition.Pending w -> Optional.empty();
             case LeaderCondition.Healthy w ->
-                observations.node(leader.instance()).isAttached() && !awaitsTimeline(leader)
+                observed.node(leader.instance()).isAttached() && !awaitsTimeline(leader)
                         ? recovered(leader)
                         : Optional.empty();
             case LeaderCondition.Stopped s -> suspect(leader, condition);
@@ -296,7 +296,7 @@ public final class ClusterReactions {
      * it.
      */
     private boolean awaitsTimeline(Leadership leader) {
-        return observations
+        return observed
                 .node(leader.instance())
                 .postgres()
                 .filter(server -> server.isWritable() && server.timeline().isEmpty())
@@ -305,7 +305,7 @@ public final class ClusterReactions {
 
     /** The primary's timeline, if it is not the journal's because its promotion was not reported. */
     private Optional<Timeline> unknownTimeline(Leadership leader) {
-        return observations
+        return observed
                 .node(leader.instance())
                 .postgres()
                 .flatMap(PostgresReport::timeline)
@@ -323,7 +323,7 @@ public final class ClusterReactions {
         if (state.suspicion().isPresent()) {
             return Optional.empty();
         }
-        var node = observations.node(leader.instance());
+        var node = observed.node(leader.instance());
         // A decider that has just started may have found it stopped, and never seen it healthy.
         var lastHealthyAt = (state.isStandby() ? node.lastHeldAt() : node.lastHealthyAt())
                 .or(node::stoppedSince)
@@ -332,7 +332,7 @@ public final class ClusterReactions {
                 leader.epoch(),
                 leader.instance(),
                 lastHealthyAt,
-                FailoverPolicy.evidenceOf(leader, condition, observations, now),
+                FailoverPolicy.evidenceOf(leader, condition, observed, now),
                 now));
     }
 
@@ -356,7 +356,7 @@ public final class ClusterReactions {
             case Assessment.RestartLeader restart -> new Reaction(restart(leader, restart), new TreeSet<>());
             case Assessment.Detach revoke -> Reaction.of(detachment(suspected, leader, revoke));
             case Assessment.Promote promote ->
-                Reaction.of(new FailoverDecision(suspected, observations, now).automatic(ids.next(), promote));
+                Reaction.of(new FailoverDecision(suspected, observed, now).automatic(ids.next(), promote));
         };
     }
 
@@ -435,6 +435,6 @@ public final class ClusterReactions {
     }
 
     private Epoch nextEpoch() {
-        return observations.nextAfter(state.epoch());
+        return observed.nextAfter(state.epoch());
     }
 }

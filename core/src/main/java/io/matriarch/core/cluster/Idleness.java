@@ -66,19 +66,19 @@ public final class Idleness {
 
     private static boolean isSettled(DecisionContext context) {
         var state = context.state();
-        var observations = context.observations();
-        return ClusterCondition.isAllHealthy(state, observations)
+        var observed = context.observed();
+        return ClusterCondition.isAllHealthy(state, observed)
                 && state.leader()
-                        .filter(leader -> leader.unfinished().isEmpty() && observations.isHeldBy(leader.instance()))
+                        .filter(leader -> leader.unfinished().isEmpty() && observed.isHeldBy(leader.instance()))
                         .isPresent()
-                && !JournalGap.exists(state, observations)
+                && !JournalGap.exists(state, observed)
                 && !CatalogState.of(state).awaitsPrimary()
                 && CatalogProgress.message(context).isEmpty()
                 && JobAssignments.of(context).isEmpty();
     }
 
     private static boolean isQuiet(DecisionContext context, InstanceState member) {
-        var node = context.observations().node(member.id());
+        var node = context.observed().node(member.id());
         var leader = context.state().leader().orElseThrow().instance();
         return member.ailment().isEmpty()
                 && member.integrityOrNone().pageDamage().isEmpty()

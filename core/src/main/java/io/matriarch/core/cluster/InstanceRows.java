@@ -49,23 +49,23 @@ public final class InstanceRows {
 
     private InstanceRows() {}
 
-    public static List<Row> of(ClusterState state, Observations observations) {
-        var lastReportAt = observations.nodes().values().stream()
+    public static List<Row> of(ClusterState state, Observations observed) {
+        var lastReportAt = observed.nodes().values().stream()
                 .flatMap(node -> node.reportedAt().stream())
                 .max(Comparator.naturalOrder());
-        var obstacle = JournalRecovery.obstacle(state, observations, lastReportAt.orElse(observations.startedAt()));
+        var obstacle = JournalRecovery.obstacle(state, observed, lastReportAt.orElse(observed.startedAt()));
         return state.instances().values().stream()
-                .map(instance -> row(state, observations, instance))
-                .map(row -> obstacle.map(why -> unmanaged(state, observations, row, why))
+                .map(instance -> row(state, observed, instance))
+                .map(row -> obstacle.map(why -> unmanaged(state, observed, row, why))
                         .orElse(row))
                 .toList();
     }
 
     /** The journal's primary may be outdated, so the role follows the leader key. */
-    private static Row unmanaged(ClusterState state, Observations observations, Row row, String why) {
-        var isAttached = observations.node(row.instance()).isAttached();
+    private static Row unmanaged(ClusterState state, Observations observed, Row row, String why) {
+        var isAttached = observed.node(row.instance()).isAttached();
         return row.with()
-                .role(role(state, observations.isHeldBy(row.instance())))
+                .role(role(state, observed.isHeldBy(row.instance())))
                 .state(isAttached ? "unmanaged" : row.state())
                 .lagBytes(Optional.empty())
                 .note(Optional.of(
@@ -74,11 +74,11 @@ public final class InstanceRows {
     }
 
     /** How each running server has applied the declared parameters. */
-    public static SortedMap<InstanceId, ParameterReport> parameters(ClusterState state, Observations observations) {
+    public static SortedMap<InstanceId, ParameterReport> parameters(ClusterState state, Observations observed) {
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> observations
+                .forEach(id -> observed
                         .node(id)
                         .currentReport()
                         .map(AgentReport::postgres)
@@ -87,21 +87,21 @@ public final class InstanceRows {
         return parameters;
     }
 
-    private static Row row(ClusterState state, Observations observations, InstanceState instance) {
-        var node = observations.node(instance.id());
+    private static Row row(ClusterState state, Observations observed, InstanceState instance) {
+        var node = observed.node(instance.id());
         var leads = state.isLedBy(instance.id());
         return new Row(
                 instance.id(),
                 instance.spec().address(),
                 state.settings().port(),
                 role(state, leads || isToBeFirstLeader(state, instance)),
-                stateName(state, observations, instance, node),
+                stateName(state, observed, instance, node),
                 node.postgres().flatMap(PostgresReport::timeline),
-                leads ? Optional.of(0L) : lag(state, observations, node),
+                leads ? Optional.of(0L) : lag(state, observed, node),
                 node.report().map(AgentReport::accepted).orElse(Epoch.NONE),
                 Optional.of(Stream.of(
                                         state.paused() && leads ? "paused: automatic failover is suspended" : "",
-                                        leads ? withoutStandby(state, observations) : "",
+                                        leads ? withoutStandby(state, observed) : "",
                                         instance.hostOrNone()
                                                 .work()
                                                 .filter(work -> work.phase() != HostWork.Phase.ENDED)
@@ -122,11 +122,11 @@ public final class InstanceRows {
                                         instance.spec().role() == DeclaredRole.PRIMARY
                                                 ? node.reportedAt()
                                                         .flatMap(at -> JournalRecovery.beforeBootstrap(
-                                                                state, observations, at))
+                                                                state, observed, at))
                                                         .orElse("")
                                                 : "",
                                         note(state, node).orElseGet(() -> roleNote(state, instance)),
-                                        leads ? withoutData(state, observations, node) : "")
+                                        leads ? withoutData(state, observed, node) : "")
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))
                         .filter(words -> !words.isEmpty()),
@@ -136,11 +136,11 @@ public final class InstanceRows {
     }
 
     /** A primary without data does not come back, so waiting does not end a blocked failover. */
-    private static String withoutData(ClusterState state, Observations observations, NodeView leader) {
+    private static String withoutData(ClusterState state, Observations observed, NodeView leader) {
         var isAlone = state.instances().values().stream()
                 .allMatch(other -> state.isLedBy(other.id())
                         || other.membership() == Membership.EXPECTED
-                        || hasNoData(observations.node(other.id())));
+                        || hasNoData(observed.node(other.id())));
         return state.standstill()
                 .filter(_ -> hasNoData(leader) && !state.isStandby())
                 .map(blocked -> isAlone
@@ -157,11 +157,11 @@ public final class InstanceRows {
     }
 
     /** By the record in etcd, because that is what a failover goes by. */
-    private static String withoutStandby(ClusterState state, Observations observations) {
+    private static String withoutStandby(ClusterState state, Observations observed) {
         if (!state.isQuorum() || SyncPolicy.of(state.settings()).strict()) {
             return "";
         }
-        return observations
+        return observed
                 .key()
                 .standbys()
                 .map(StoredStandbys::record)
@@ -209,11 +209,11 @@ public final class InstanceRows {
     }
 
     private static String stateName(
-            ClusterState state, Observations observations, InstanceState instance, NodeView node) {
+            ClusterState state, Observations observed, InstanceState instance, NodeView node) {
         if (!node.isAttached()) {
             return node.report().isPresent() ? "unreachable" : "connecting";
         }
-        if (Streaming.isConfirmed(state, observations, instance.id()) || followsUpstream(state, instance.id(), node)) {
+        if (Streaming.isConfirmed(state, observed, instance.id()) || followsUpstream(state, instance.id(), node)) {
             return "streaming";
         }
         // A running primary counts as ready, which it is only once the bootstrap is recorded.
@@ -223,10 +223,10 @@ public final class InstanceRows {
                         .isPresent()) {
             return "starting";
         }
-        if (StandbyCondition.isInArchiveRecovery(state, observations, instance)) {
+        if (StandbyCondition.isInArchiveRecovery(state, observed, instance)) {
             return "in archive recovery";
         }
-        if (StandbyCondition.isReplayingDelayed(state, observations, instance)) {
+        if (StandbyCondition.isReplayingDelayed(state, observed, instance)) {
             return "delayed";
         }
         return node.postgres()
@@ -234,9 +234,9 @@ public final class InstanceRows {
                 .orElse("attached");
     }
 
-    private static Optional<Long> lag(ClusterState state, Observations observations, NodeView node) {
+    private static Optional<Long> lag(ClusterState state, Observations observed, NodeView node) {
         Optional<Lsn> end = state.leader()
-                .flatMap(leader -> observations.node(leader.instance()).position());
+                .flatMap(leader -> observed.node(leader.instance()).position());
         return end.flatMap(lsn -> node.position().map(lsn::bytesAheadOf));
     }
 

@@ -59,15 +59,15 @@ public final class RunningOperations {
 
     private RunningOperations() {}
 
-    public static List<OperationStatus> of(ClusterState state, Observations observations, Instant now) {
-        var context = DecisionContext.preview(state, observations, now);
+    public static List<OperationStatus> of(ClusterState state, Observations observed, Instant now) {
+        var context = DecisionContext.preview(state, observed, now);
         return in(context).stream().map(operation -> status(context, operation)).toList();
     }
 
     /** {@code now} counts only for a view without live inputs. */
     public static List<OperationStatus> of(ClusterView view, Instant now) {
         var context = view.context(now);
-        return of(context.state(), context.observations(), context.now());
+        return of(context.state(), context.observed(), context.now());
     }
 
     /** The operations that {@code abort} may mean. It is accepted only for exactly one. */

@@ -23,7 +23,7 @@ public final class ClusterCondition {
     private ClusterCondition() {}
 
     /** Whether no operation is running, and every instance is healthy by its last report. */
-    public static boolean isAllHealthy(ClusterState state, Observations observations) {
+    public static boolean isAllHealthy(ClusterState state, Observations observed) {
         if (!hasStablePrimary(state)
                 || state.rollout().isPresent()
                 || state.rotation().flatMap(PasswordRotation::running).isPresent()) {
@@ -31,9 +31,9 @@ public final class ClusterCondition {
         }
         for (var instance : state.instances().values()) {
             var healthy = state.isLedBy(instance.id())
-                    ? isHealthyPrimary(state, observations.node(instance.id()))
+                    ? isHealthyPrimary(state, observed.node(instance.id()))
                     : instance.membership() == Membership.JOINED
-                            && StandbyCondition.isAsDeclared(state, observations, instance);
+                            && StandbyCondition.isAsDeclared(state, observed, instance);
             if (!healthy
                     || instance.task().isPresent()
                     || instance.hostOrNone().phase().isOutOfService()) {
@@ -76,11 +76,11 @@ public final class ClusterCondition {
     }
 
     /** The backup repositories, by the instance that reports them. */
-    public static SortedMap<InstanceId, ArchiveReport> archives(ClusterState state, Observations observations) {
+    public static SortedMap<InstanceId, ArchiveReport> archives(ClusterState state, Observations observed) {
         var archives = new TreeMap<InstanceId, ArchiveReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> observations
+                .forEach(id -> observed
                         .node(id)
                         .report()
                         .flatMap(AgentReport::archive)

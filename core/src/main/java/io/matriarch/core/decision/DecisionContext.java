@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** The inputs of every decision about a cluster. */
-public record DecisionContext(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+public record DecisionContext(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
 
     /** For decisions that are only shown, and so use up no operation ids. */
-    public static DecisionContext preview(ClusterState state, Observations observations, Instant now) {
-        return new DecisionContext(state, observations, now, () -> new OperationId("preview"));
+    public static DecisionContext preview(ClusterState state, Observations observed, Instant now) {
+        return new DecisionContext(state, observed, now, () -> new OperationId("preview"));
     }
 
     /** The same without using up operation ids. */
     public DecisionContext asPreview() {
-        return preview(state, observations, now);
+        return preview(state, observed, now);
     }
 
     public DecisionContext withState(ClusterState other) {
-        return new DecisionContext(other, observations, now, ids);
+        return new DecisionContext(other, observed, now, ids);
     }
 
     public Timings timings() {
@@ -36,7 +36,7 @@ public record DecisionContext(ClusterState state, Observations observations, Ins
 
     /** The time without an orchestrator does not count. */
     public Instant deadline(Instant since, Duration limit) {
-        return Collections.max(List.of(since, observations.startedAt())).plus(limit);
+        return Collections.max(List.of(since, observed.startedAt())).plus(limit);
     }
 
     public boolean hasLasted(Instant since, Duration limit) {
@@ -46,18 +46,18 @@ public record DecisionContext(ClusterState state, Observations observations, Ins
     /** Whether its agent is no longer waited for. That fences nothing. An orchestrator that has just started waits longer. */
     public boolean isLost(InstanceId id) {
         var ttl = timings().lease().ttl();
-        return isUnreachableFor(id, observations.node(id).report().isPresent() ? ttl : ttl.multipliedBy(3));
+        return isUnreachableFor(id, observed.node(id).report().isPresent() ? ttl : ttl.multipliedBy(3));
     }
 
     public boolean isUnreachableFor(InstanceId id, Duration time) {
-        var node = observations.node(id);
+        var node = observed.node(id);
         return !node.isAttached() && !now.isBefore(node.contact().since().plus(time));
     }
 
     /** Whether the primary's agent says that it runs as primary under the leader key. Its commits may wait for a standby. */
     public boolean primaryServes() {
         return state.leader()
-                .flatMap(leader -> observations.node(leader.instance()).currentReport())
+                .flatMap(leader -> observed.node(leader.instance()).currentReport())
                 .filter(AgentReport::servesWrites)
                 .isPresent();
     }

@@ -52,7 +52,7 @@ public final class LostHosts {
 
     private static String unreachable(DecisionContext context) {
         return MemberNames.names(
-                context.members(id -> !context.observations().node(id).isAttached()));
+                context.members(id -> !context.observed().node(id).isAttached()));
     }
 
     /** The members that stream, or will without a command. */
@@ -66,7 +66,7 @@ public final class LostHosts {
 
     private static boolean hangsInShutdown(DecisionContext context, MajorUpgrade upgrade, InstanceId id) {
         return context.hasLasted(upgrade.since(), UPGRADE_START_TIMEOUT)
-                && !isStoppedWithoutKey(context.observations().node(id));
+                && !isStoppedWithoutKey(context.observed().node(id));
     }
 
     /** The synchronous set of {@code primary}; empty in async mode, and if none of {@code members} may acknowledge. */
@@ -87,16 +87,16 @@ public final class LostHosts {
      * those.
      */
     public static boolean isPrimarySilent(DecisionContext context) {
-        var observations = context.observations();
+        var observed = context.observed();
         var primary = context.state()
                 .leader()
                 .flatMap(leader -> context.state().instance(leader.instance()))
                 .orElseThrow();
-        return observations.node(primary.id()).contact() instanceof Contact.Detached detached
+        return observed.node(primary.id()).contact() instanceof Contact.Detached detached
                 && !detached.hostAnswers()
-                && observations.key() instanceof LeaderKey.Absent
-                && context.members(id -> observations.node(id).isAttached()
-                                && observations
+                && observed.key() instanceof LeaderKey.Absent
+                && context.members(id -> observed.node(id).isAttached()
+                                && observed
                                         .node(id)
                                         .receivesFrom(
                                                 primary.spec().address(),
@@ -107,15 +107,15 @@ public final class LostHosts {
     /** Promotes the most advanced standby that answers. */
     public static Optional<Ending> forcedFailover(DecisionContext context) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
         var bar = new CandidateRanking.Requirements(
                 now.minus(context.timings().tolerance()),
-                FailoverPolicy.lastKnownEnd(state, observations),
+                FailoverPolicy.lastKnownEnd(state, observed),
                 Long.MAX_VALUE,
                 false,
                 false);
-        var running = CandidateRanking.of(state, state.leader().orElseThrow(), observations, bar);
+        var running = CandidateRanking.of(state, state.leader().orElseThrow(), observed, bar);
         var ranking = running.best().isPresent()
                 ? running
                 : new CandidateRanking(
@@ -125,10 +125,10 @@ public final class LostHosts {
                         running.lastResorts());
         return ranking.best().filter(_ -> isPrimarySilent(context)).map(best -> {
             var reachable = available(context).stream()
-                    .filter(id -> observations.node(id).isAttached())
+                    .filter(id -> observed.node(id).isAttached())
                     .toList();
             var standbys = synchronousAmong(state, best.instance(), reachable);
-            var started = new FailoverDecision(state, observations, now)
+            var started = new FailoverDecision(state, observed, now)
                     .unfenced(context.ids().next(), ranking, standbys, operatorStatement(context));
             return Ending.through(
                     started.operation(),
@@ -142,7 +142,7 @@ public final class LostHosts {
     private static CandidateVerdict admittingStopped(DecisionContext context, CandidateVerdict verdict) {
         var state = context.state();
         var id = verdict.instance();
-        var hasData = context.observations()
+        var hasData = context.observed()
                 .node(id)
                 .currentReport()
                 .map(AgentReport::postgres)

@@ -42,17 +42,17 @@ public final class DiskFullSwitchover {
 
     public static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
-        var primary = observations.node(leader.instance());
+        var primary = observed.node(leader.instance());
         if (state.paused() || !isFull(primary) || !isDue(leader, primary, now)) {
             return List.of();
         }
         var successors = state.instances().keySet().stream()
-                .filter(id -> !id.equals(leader.instance()) && hasSpace(observations.node(id), primary))
-                .filter(id -> !isSettling(observations.node(id), now))
+                .filter(id -> !id.equals(leader.instance()) && hasSpace(observed.node(id), primary))
+                .filter(id -> !isSettling(observed.node(id), now))
                 .sorted(Comparator.comparing((InstanceId id) ->
-                                observations.node(id).position().orElse(Lsn.ZERO))
+                                observed.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
         if (successors.isEmpty()) {

@@ -170,6 +170,6 @@ public record AwaitedReplay(Drain ofPrimary, List<InstanceId> standbys, Instant 
     }
 
     private Optional<AgentReport> report(InstanceId id) {
-        return ofPrimary.context().observations().node(id).currentReport();
+        return ofPrimary.context().observed().node(id).currentReport();
     }
 }

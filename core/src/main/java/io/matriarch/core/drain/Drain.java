@@ -175,7 +175,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
         if (isCrashRestart()) {
             return false;
         }
-        return context.observations()
+        return context.observed()
                 .node(instance)
                 .report()
                 .map(last -> !last.postgres().isStopped()
@@ -219,7 +219,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     public boolean cannotCheckpoint() {
         return diskFault()
                 .filter(fault -> fault == HealthCondition.COMMITS_HANG
-                        || FreeSpace.isExhaustedAnywhere(context.observations().node(instance)))
+                        || FreeSpace.isExhaustedAnywhere(context.observed().node(instance)))
                 .isPresent();
     }
 
@@ -239,7 +239,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     }
 
     private boolean findsServerClosed(InstanceId witness) {
-        return context.observations()
+        return context.observed()
                 .node(witness)
                 .currentReport()
                 .flatMap(report -> ClosedPrimary.in(Condition.in(report), instance))
@@ -272,7 +272,7 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     }
 
     private Optional<AgentReport> report() {
-        return context.observations().node(instance).currentReport();
+        return context.observed().node(instance).currentReport();
     }
 
     private Duration setting(NamedSetting<Duration> setting) {

@@ -28,7 +28,7 @@ public final class DrainWarnings {
     public static List<String> of(DecisionContext before, List<ClusterEvent> events) {
         var stopped = before.members(id -> events.stream().anyMatch(event -> stops(before.state(), event, id)));
         var blocked = before.members(id -> stopped.stream().anyMatch(before.state()::isLedBy)
-                && before.observations()
+                && before.observed()
                         .node(id)
                         .postgres()
                         .filter(PostgresReport::replayIsBlocked)

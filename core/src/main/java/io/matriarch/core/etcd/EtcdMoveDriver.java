@@ -30,7 +30,7 @@ public final class EtcdMoveDriver {
     /** The event of an attempt that has ended. Without one it starts the next attempt, if that is due. */
     public Optional<ClusterEvent> react(DecisionContext context, LeaderWatch.Subscription etcd) {
         var state = context.state();
-        if (state.etcdMove().isEmpty() || JournalGap.exists(state, context.observations())) {
+        if (state.etcdMove().isEmpty() || JournalGap.exists(state, context.observed())) {
             return Optional.empty();
         }
         var move = state.etcdMove().get();

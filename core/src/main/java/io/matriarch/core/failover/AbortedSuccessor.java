@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** In quorum mode, a candidate that has acquired the leader key, and whose promotion the journal does not have. */
-record AbortedSuccessor(ClusterState state, Leadership leader, Observations observations) {
+record AbortedSuccessor(ClusterState state, Leadership leader, Observations observed) {
 
     /**
      * Whether the old primary may be confirmed. A candidate that has acquired the key can be promoted at any time, however long it says that it
      * is not, until it and all others have accepted a later epoch. Only etcd knows whether there is one.
      */
     boolean isRuledOut() {
-        if (observations.key() instanceof LeaderKey.Unknown) {
+        if (observed.key() instanceof LeaderKey.Unknown) {
             return false;
         }
         return !mayHaveCommitted()
@@ -28,7 +28,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private boolean hasAcceptedLaterEpoch(InstanceId member) {
-        return observations
+        return observed
                 .node(member)
                 .currentReport()
                 .filter(report -> epoch().isBefore(report.accepted())
@@ -68,7 +68,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private Optional<String> lastHolder() {
-        return switch (observations.key()) {
+        return switch (observed.key()) {
             case LeaderKey.Held held -> Optional.of(held.holder());
             case LeaderKey.Absent absent -> absent.lastHolder();
             case LeaderKey.Unknown _ -> Optional.empty();
@@ -76,7 +76,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private List<InstanceId> synchronousSet() {
-        return observations
+        return observed
                 .standbysOf(epoch())
                 .map(stored -> List.copyOf(stored.record().current().standbys()))
                 .orElse(List.of());
@@ -85,15 +85,15 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     /** A timeline from before the candidate stopped may not show its last commit yet. */
     private boolean hasReportedSince(InstanceId standby, InstanceId candidate) {
         return timeline(standby).isPresent()
-                && observations
+                && observed
                         .node(candidate)
                         .stoppedSince()
-                        .map(observations.node(standby)::reportedAfter)
-                        .orElseGet(observations.node(candidate)::isRunningStandby);
+                        .map(observed.node(standby)::reportedAfter)
+                        .orElseGet(observed.node(candidate)::isRunningStandby);
     }
 
     private Epoch epoch() {
-        return observations.recordedEpoch();
+        return observed.recordedEpoch();
     }
 
     private Stream<InstanceId> others() {
@@ -101,11 +101,11 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private Optional<Timeline> timeline(InstanceId member) {
-        return observations.node(member).postgres().flatMap(PostgresReport::timeline);
+        return observed.node(member).postgres().flatMap(PostgresReport::timeline);
     }
 
     private boolean isOnLaterTimeline(InstanceId member) {
-        return !observations.node(member).isOfAnotherSystem(state)
+        return !observed.node(member).isOfAnotherSystem(state)
                 && timeline(member)
                         .filter(own -> own.compareTo(leader.timeline()) > 0)
                         .isPresent();

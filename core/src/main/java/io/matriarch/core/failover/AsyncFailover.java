@@ -32,20 +32,20 @@ final class AsyncFailover implements FailoverRule {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final PrimaryConfirmation confirmation;
     private final SilentAgent agent;
 
-    AsyncFailover(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    AsyncFailover(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = timings;
         this.now = now;
-        this.agent = new SilentAgent(state, leader, observations, timings, now);
-        this.confirmation = new PrimaryConfirmation(state, leader, observations, timings, now);
+        this.agent = new SilentAgent(state, leader, observed, timings, now);
+        this.confirmation = new PrimaryConfirmation(state, leader, observed, timings, now);
     }
 
     /**
@@ -58,9 +58,9 @@ final class AsyncFailover implements FailoverRule {
         var tried = state.suspicion()
                 .filter(s -> s.restartOrdered() || s.isLastTried(leader.instance()))
                 .isPresent();
-        var damage = new WalTrust(state, observations).damage(leader.instance());
+        var damage = new WalTrust(state, observed).damage(leader.instance());
         var lost = hasNoData() || damage.isPresent();
-        if (FailsafeMode.isEtcdDownForAll(state, leader, observations)) {
+        if (FailsafeMode.isEtcdDownForAll(state, leader, observed)) {
             return tried || lost
                     ? waitForEtcd(evidence)
                     : restart("etcd is unreachable, so no standby can be promoted", evidence);
@@ -94,13 +94,13 @@ final class AsyncFailover implements FailoverRule {
                     Need.FRESH_REPORTS);
         }
         if (!confirmation.isInCurrentEpoch()) {
-            if (FreeSpace.isExhausted(observations.node(leader.instance()))
+            if (FreeSpace.isExhausted(observed.node(leader.instance()))
                     && promoteBest(
                                     evidence,
                                     stopped.seenAt(),
                                     "PostgreSQL on the primary stopped, and its disk is full")
                             instanceof Assessment.Promote failover
-                    && !FreeSpace.isExhausted(observations.node(failover.candidate()))) {
+                    && !FreeSpace.isExhausted(observed.node(failover.candidate()))) {
                 return failover;
             }
             return confirmation.ofPrimary(evidence, complete, "it has more WAL than any eligible standby");
@@ -113,10 +113,10 @@ final class AsyncFailover implements FailoverRule {
      * to learn whether a standby has all its WAL.
      */
     private boolean awaitsFirstReports() {
-        return FailsafeMode.isEtcdDownOnlyForPrimary(leader, observations)
-                && now.isBefore(observations.startedAt().plus(timings.silence()))
+        return FailsafeMode.isEtcdDownOnlyForPrimary(leader, observed)
+                && now.isBefore(observed.startedAt().plus(timings.silence()))
                 && state.instances().keySet().stream()
-                        .anyMatch(id -> observations.node(id).currentReport().isEmpty());
+                        .anyMatch(id -> observed.node(id).currentReport().isEmpty());
     }
 
     private static Assessment restart(String why, List<Evidence> evidence) {
@@ -130,7 +130,7 @@ final class AsyncFailover implements FailoverRule {
 
     /** For example, its disk was replaced, is not mounted, or holds another cluster. */
     private boolean hasNoData() {
-        return observations
+        return observed
                 .node(leader.instance())
                 .postgres()
                 .filter(server -> server.state() == ServerState.ABSENT || isOfAnotherSystem(server))
@@ -151,7 +151,7 @@ final class AsyncFailover implements FailoverRule {
         return now.isBefore(timeout)
                 && state.instances().keySet().stream()
                         .filter(id -> !id.equals(leader.instance()))
-                        .map(observations::node)
+                        .map(observed::node)
                         .filter(NodeView::isAttached)
                         .filter(NodeView::isRunningStandby)
                         .anyMatch(node -> !node.reportedAfter(stopped.seenAt()) || node.streamsFrom(address));
@@ -165,7 +165,7 @@ final class AsyncFailover implements FailoverRule {
     public Assessment whenUnhealthy(LeaderCondition.Unhealthy unhealthy) {
         if (PrimaryConfirmation.followsAbortedPromotion(state)
                 && hasNoOtherHeldKey()
-                && observations.node(leader.instance()).isRunningStandby()) {
+                && observed.node(leader.instance()).isRunningStandby()) {
             var others = rank(now.minus(timings.silence()), lastKnownEnd(), mayLackBytes(), false);
             if (!hasFailedToBePromoted() || others.best().isEmpty()) {
                 return confirmation.ofPrimary(evidence(unhealthy), others, "the last promotion was aborted");
@@ -173,7 +173,7 @@ final class AsyncFailover implements FailoverRule {
         }
         var overdue = overdue(unhealthy);
         if (overdue.isPresent()) {
-            return FailsafeMode.isEtcdDownForAll(state, leader, observations)
+            return FailsafeMode.isEtcdDownForAll(state, leader, observed)
                     ? waitForEtcd(evidence(unhealthy))
                     : promoteBest(evidence(unhealthy), now.minus(timings.silence()), overdue.get());
         }
@@ -191,8 +191,8 @@ final class AsyncFailover implements FailoverRule {
     }
 
     private boolean hasNoOtherHeldKey() {
-        return !(observations.key() instanceof LeaderKey.Unknown)
-                && (!leader.epoch().isBefore(observations.recordedEpoch()) || observations.isHeldBy(leader.instance()));
+        return !(observed.key() instanceof LeaderKey.Unknown)
+                && (!leader.epoch().isBefore(observed.recordedEpoch()) || observed.isHeldBy(leader.instance()));
     }
 
     /**
@@ -219,7 +219,7 @@ final class AsyncFailover implements FailoverRule {
             return Optional.of("the primary is frozen and has not got the leader key back")
                     .filter(_ -> agent.isFrozenTooLong());
         }
-        return WalProgress.isHung(state, leader, observations, timings, now)
+        return WalProgress.isHung(state, leader, observed, timings, now)
                 ? Optional.of("the primary has made no WAL progress for %d s"
                         .formatted(timings.stall().toSeconds()))
                 : Optional.empty();
@@ -227,7 +227,7 @@ final class AsyncFailover implements FailoverRule {
 
     private Optional<String> unhealthyFor(Duration timeout) {
         var suspected = state.suspicion().map(s -> s.since()).orElse(now);
-        var attached = observations.node(leader.instance()).contact().since();
+        var attached = observed.node(leader.instance()).contact().since();
         // The time in which its agent was unreachable does not count against its start.
         var since = attached.isAfter(suspected) ? attached : suspected;
         return now.isBefore(since.plus(timeout))
@@ -241,7 +241,7 @@ final class AsyncFailover implements FailoverRule {
      * cluster.
      */
     private boolean hasFailedToBePromoted() {
-        return observations
+        return observed
                         .node(leader.instance())
                         .postgres()
                         .flatMap(PostgresReport::role)
@@ -257,14 +257,14 @@ final class AsyncFailover implements FailoverRule {
      * no writes, and will not soon.
      */
     private boolean isLeaseLongExpired() {
-        return observations.key() instanceof LeaderKey.Absent
-                && !now.isBefore(observations.keySince().plus(timings.silence()));
+        return observed.key() instanceof LeaderKey.Absent
+                && !now.isBefore(observed.keySince().plus(timings.silence()));
     }
 
     @Override
     public Assessment whenUnreachable(LeaderCondition.Unreachable gone) {
         var evidence = evidence(gone);
-        return switch (observations.key()) {
+        return switch (observed.key()) {
             case LeaderKey.Unknown u ->
                 wait("etcd-unreachable", "cannot read the leader key from etcd: " + u.why(), evidence, Need.LEADER_KEY);
             // Another member could acquire the key only after the primary's lease had expired.
@@ -288,10 +288,10 @@ final class AsyncFailover implements FailoverRule {
         if (state.isStandby()) {
             return promoteBest(
                     evidence,
-                    observations.keySince(),
+                    observed.keySince(),
                     "the standby leader's lease has expired; it accepts no writes, so no fencing is needed");
         }
-        var node = observations.node(leader.instance());
+        var node = observed.node(leader.instance());
         var fencedAt = node.fencedAt();
         var fenced = fencedAt.isPresent();
         // Another fence would only kill the agent that was started after the last one, and is slow to report.
@@ -307,7 +307,7 @@ final class AsyncFailover implements FailoverRule {
                     Need.FENCE);
         }
         if (!fenced) {
-            var fencing = new Fencing(state, leader, observations, timings, now);
+            var fencing = new Fencing(state, leader, observed, timings, now);
             var unexpired = fencing.unexpiredLease();
             if (unexpired.isPresent()) {
                 return wait("etcd-emptied", unexpired.get(), evidence, Need.LEADER_KEY);
@@ -321,7 +321,7 @@ final class AsyncFailover implements FailoverRule {
                         Need.FRESH_REPORTS);
             }
         }
-        if (FailsafeMode.hasOpenAcknowledgement(state, leader, observations)) {
+        if (FailsafeMode.hasOpenAcknowledgement(state, leader, observed)) {
             return wait(
                     "promised",
                     "the standbys' failsafe acknowledgements have not expired: the old primary may still accept writes without etcd",
@@ -329,7 +329,7 @@ final class AsyncFailover implements FailoverRule {
                     Need.FRESH_REPORTS);
         }
         // If its agent did not stop PostgreSQL, it may have written until it was fenced.
-        var silentSince = fencedAt.filter(observations.keySince()::isBefore).orElse(observations.keySince());
+        var silentSince = fencedAt.filter(observed.keySince()::isBefore).orElse(observed.keySince());
         return promoteBest(evidence, silentSince, "the primary is unreachable and its lease has expired");
     }
 
@@ -338,7 +338,7 @@ final class AsyncFailover implements FailoverRule {
         return state.instances().values().stream()
                         .flatMap(member -> member.task().stream())
                         .anyMatch(task -> task.kind() == TaskKind.RESTORE)
-                || rank(observations.keySince(), lastKnownEnd(), Long.MAX_VALUE, false)
+                || rank(observed.keySince(), lastKnownEnd(), Long.MAX_VALUE, false)
                         .best()
                         .isPresent();
     }
@@ -353,7 +353,7 @@ final class AsyncFailover implements FailoverRule {
         if (mayWait && isWaitingForReports(newerThan)) {
             return wait(ASKING, "waiting for the standbys to report their WAL positions", evidence, Need.FRESH_REPORTS);
         }
-        var unbounded = LossBound.objection(state, leader, observations);
+        var unbounded = LossBound.objection(state, leader, observed);
         if (ranking.best().isPresent() && unbounded.isPresent()) {
             var rejected = LossBound.rejecting(ranking);
             return new Assessment.Refuse(
@@ -380,7 +380,7 @@ final class AsyncFailover implements FailoverRule {
     private boolean isWaitingForReports(Instant newerThan) {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()))
-                .map(observations::node)
+                .map(observed::node)
                 .anyMatch(node -> node.isAttached() && !node.reportedAfter(newerThan));
     }
 
@@ -399,17 +399,17 @@ final class AsyncFailover implements FailoverRule {
         return CandidateRanking.of(
                 state,
                 leader,
-                observations,
+                observed,
                 new CandidateRanking.Requirements(newerThan, end, mayLackBytes, isFinal, false));
     }
 
     /** The most WAL that the primary is known to have had: by its own reports, or because a standby has it. */
     private Lsn lastKnownEnd() {
-        return CandidateRanking.lastKnownEnd(state, observations);
+        return CandidateRanking.lastKnownEnd(state, observed);
     }
 
     private List<Evidence> evidence(LeaderCondition condition) {
-        return LeaderEvidence.of(leader, condition, observations, now);
+        return LeaderEvidence.of(leader, condition, observed, now);
     }
 
     private static List<Evidence> joined(List<Evidence> some, List<Evidence> more) {

@@ -66,32 +66,32 @@ public record CandidateRanking(
 
     /** Judges every instance but the primary, in the order in which ties are broken. */
     public static CandidateRanking of(
-            ClusterState state, Leadership leader, Observations observations, Requirements required) {
+            ClusterState state, Leadership leader, Observations observed, Requirements required) {
         var zones = Zones.of(state);
-        var primary = PrimaryTimeline.applyTo(leader, state, observations);
+        var primary = PrimaryTimeline.applyTo(leader, state, observed);
         var verdicts = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(leader.instance()))
                 .sorted(Comparator.comparingLong((InstanceState instance) ->
-                                observations.node(instance.id()).backlog())
+                                observed.node(instance.id()).backlog())
                         .thenComparing(instance -> !zones.isPreferred(instance.id()))
                         .thenComparingInt(instance -> -instance.spec().priority()))
-                .map(instance -> judge(state, primary, instance, observations, required))
+                .map(instance -> judge(state, primary, instance, observed, required))
                 .toList();
         var favored = state.instances().keySet().stream()
                 .filter(id -> required.planned() && zones.isPreferred(id))
                 .toList();
-        var ranking = new CandidateRanking(verdicts, LastResorts.of(state, observations), favored);
+        var ranking = new CandidateRanking(verdicts, LastResorts.of(state, observed), favored);
         var hasSound = ranking.bestWithoutLastResorts().isPresent()
                 || (required.planned()
-                        && LastResorts.pageDamage(observations, leader.instance())
+                        && LastResorts.pageDamage(observed, leader.instance())
                                 .isEmpty());
-        return hasSound && required.mayLackBytes() != Long.MAX_VALUE ? ranking.withoutDamaged(observations) : ranking;
+        return hasSound && required.mayLackBytes() != Long.MAX_VALUE ? ranking.withoutDamaged(observed) : ranking;
     }
 
-    private CandidateRanking withoutDamaged(Observations observations) {
+    private CandidateRanking withoutDamaged(Observations observed) {
         return new CandidateRanking(
                 verdicts.stream()
-                        .map(v -> LastResorts.pageDamage(observations, v.instance())
+                        .map(v -> LastResorts.pageDamage(observed, v.instance())
                                 .map(why -> v.with()
                                         .verdict(Verdict.REJECTED)
                                         .reason("has damaged pages: " + why)
@@ -103,18 +103,18 @@ public record CandidateRanking(
     }
 
     /** The most WAL that any instance is known to have, or the primary to have had. */
-    static Lsn lastKnownEnd(ClusterState state, Observations observations) {
-        var trust = new WalTrust(state, observations);
+    static Lsn lastKnownEnd(ClusterState state, Observations observed) {
+        var trust = new WalTrust(state, observed);
         return state.instances().keySet().stream()
-                .filter(id -> !observations.node(id).isOfAnotherSystem(state))
-                .flatMap(id -> trust.lost(id).map(WalPosition::lsn).or(observations.node(id)::position).stream())
-                .reduce(primaryEnd(state, observations), Lsn::max);
+                .filter(id -> !observed.node(id).isOfAnotherSystem(state))
+                .flatMap(id -> trust.lost(id).map(WalPosition::lsn).or(observed.node(id)::position).stream())
+                .reduce(primaryEnd(state, observed), Lsn::max);
     }
 
     /** Only the primary's earlier position counts: another member may have been rewound since. */
-    private static Lsn primaryEnd(ClusterState state, Observations observations) {
+    private static Lsn primaryEnd(ClusterState state, Observations observed) {
         return state.leader()
-                .flatMap(leader -> observations.node(leader.instance()).lastEnd())
+                .flatMap(leader -> observed.node(leader.instance()).lastEnd())
                 .orElse(Lsn.ZERO);
     }
 
@@ -158,12 +158,12 @@ public record CandidateRanking(
             ClusterState state,
             Leadership leader,
             InstanceState instance,
-            Observations observations,
+            Observations observed,
             Requirements required) {
-        var node = observations.node(instance.id());
+        var node = observed.node(instance.id());
         var received = node.readable();
         var lag = shared(leader, node).map(position -> required.end().bytesAheadOf(position));
-        var objection = objectionToStorage(new WalTrust(state, observations), instance.id(), required, lag)
+        var objection = objectionToStorage(new WalTrust(state, observed), instance.id(), required, lag)
                 .or(() -> objection(state, leader, instance, node, required, lag));
         return new CandidateVerdict(
                 instance.id(),

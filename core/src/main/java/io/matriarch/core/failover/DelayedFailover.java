@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** Holds back the fencing and replacement of an unreachable primary for {@code pg_failover_delay}. It never permits anything. */
-record DelayedFailover(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+record DelayedFailover(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
 
     /** After this a report of the primary was lost, and is not only late. */
     private static final Duration REPORT_MISSED =
@@ -59,7 +59,7 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations obser
      * failover, and its agent freezes it first (ADR 67).
      */
     private boolean isCutOffForLessThanTheDelay() {
-        var standbys = new SynchronousStandbys(state, leader, observations, timings, now);
+        var standbys = new SynchronousStandbys(state, leader, observed, timings, now);
         if (primary().isAttached()
                 || !standbys.isProbedAs(HostProbe.Result.NO_ANSWER)
                 || standbys.isProbedAs(HostProbe.Result.ACCEPTED)) {
@@ -84,7 +84,7 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations obser
     private boolean hasSentWalAfter(Instant moment) {
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
         return state.instances().keySet().stream()
-                .map(observations::node)
+                .map(observed::node)
                 .anyMatch(standby -> standby.reportedAt()
                         .filter(at -> standby.receivesFrom(address, Duration.between(moment, at)))
                         .isPresent());
@@ -96,7 +96,7 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations obser
     }
 
     boolean isKnownToBeDead() {
-        var standbys = new SynchronousStandbys(state, leader, observations, timings, now);
+        var standbys = new SynchronousStandbys(state, leader, observed, timings, now);
         return primary().changes().fencedSinceReport()
                 || primary().postgres().filter(PostgresReport::isStopped).isPresent()
                 || (standbys.isProbedAs(HostProbe.Result.REFUSED) && !standbys.isProbedAs(HostProbe.Result.ACCEPTED));
@@ -116,8 +116,8 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations obser
         if (!primary().isAttached()) {
             signs.add(primary().contact().since());
         }
-        if (primary().report().isEmpty() && observations.key() instanceof LeaderKey.Absent) {
-            signs.add(observations.keySince().minus(timings.lease().ttl()));
+        if (primary().report().isEmpty() && observed.key() instanceof LeaderKey.Absent) {
+            signs.add(observed.keySince().minus(timings.lease().ttl()));
         }
         return Collections.min(signs);
     }
@@ -139,6 +139,6 @@ record DelayedFailover(ClusterState state, Leadership leader, Observations obser
     }
 
     private NodeView primary() {
-        return observations.node(leader.instance());
+        return observed.node(leader.instance());
     }
 }

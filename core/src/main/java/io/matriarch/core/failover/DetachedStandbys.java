@@ -47,7 +47,7 @@ public final class DetachedStandbys {
 
     private final ClusterState state;
     private final InstanceId oldPrimary;
-    private final Observations observations;
+    private final Observations observed;
     private final Epoch epoch;
     private final List<InstanceId> lastResorts;
     private final Zones zones;
@@ -71,23 +71,23 @@ public final class DetachedStandbys {
      * @param oldPrimary the primary from which they detach
      * @param epoch the epoch that they have to have persisted
      */
-    public DetachedStandbys(ClusterState state, InstanceId oldPrimary, Observations observations, Epoch epoch) {
+    public DetachedStandbys(ClusterState state, InstanceId oldPrimary, Observations observed, Epoch epoch) {
         this.state = state;
         this.oldPrimary = oldPrimary;
-        this.observations = observations;
+        this.observed = observed;
         this.epoch = epoch;
-        this.lastResorts = LastResorts.of(state, observations);
+        this.lastResorts = LastResorts.of(state, observed);
         this.zones = Zones.of(state);
-        this.trust = new WalTrust(state, observations);
+        this.trust = new WalTrust(state, observed);
         for (var id : state.instances().keySet()) {
             if (!id.equals(oldPrimary)
-                    && hasDetached(observations.node(id))
+                    && hasDetached(observed.node(id))
                     && trust.lost(id).isEmpty()
                     && trust.missingData(id).isEmpty()) {
-                position(observations.node(id)).ifPresent(position -> detached.put(id, position));
+                position(observed.node(id)).ifPresent(position -> detached.put(id, position));
             }
         }
-        end = Optional.of(observations.node(oldPrimary))
+        end = Optional.of(observed.node(oldPrimary))
                 .filter(this::hasDetached)
                 .filter(_ -> trust.isEndOfWal(oldPrimary))
                 .filter(node ->
@@ -120,7 +120,7 @@ public final class DetachedStandbys {
     /** Whether every reachable standby has detached. */
     public boolean includeAllReachable() {
         return state.instances().keySet().stream()
-                .filter(id -> !id.equals(oldPrimary) && observations.node(id).isAttached())
+                .filter(id -> !id.equals(oldPrimary) && observed.node(id).isAttached())
                 .allMatch(detached::containsKey);
     }
 
@@ -131,7 +131,7 @@ public final class DetachedStandbys {
      */
     public boolean awaitsOthers(LeadershipChange.Revocation change, Instant now) {
         var hasDamaged = detached.keySet().stream()
-                .anyMatch(id -> LastResorts.pageDamage(observations, id).isPresent()
+                .anyMatch(id -> LastResorts.pageDamage(observed, id).isPresent()
                         || HostEligibility.of(state, id).promotionDrawback().isPresent());
         return (hasDamaged
                         || change.candidate()
@@ -173,7 +173,7 @@ public final class DetachedStandbys {
 
     /** The same, whether or not the journal knows the timeline on which its WAL ends. */
     public boolean hasOldPrimaryStopped(StandbyRecord standbys) {
-        var node = observations.node(oldPrimary);
+        var node = observed.node(oldPrimary);
         return hasDetached(node)
                 && trust.isEndOfWal(oldPrimary)
                 && node.postgres().filter(PostgresReport::isStopped).isPresent()
@@ -192,11 +192,11 @@ public final class DetachedStandbys {
                 .map(Map.Entry::getKey)
                 .filter(id -> standbys.inForce().stream()
                         .anyMatch(set -> set.standbys().contains(id)))
-                .filter(id -> observations.node(id).isRunningStandby()
+                .filter(id -> observed.node(id).isRunningStandby()
                         && objection(id).isEmpty())
                 .min(Comparator.comparingInt((InstanceId id) -> lastResorts.indexOf(id))
                         .thenComparing(id -> !isNamed(id))
-                        .thenComparingLong(id -> observations.node(id).backlog())
+                        .thenComparingLong(id -> observed.node(id).backlog())
                         .thenComparing(id -> !zones.isPreferred(id))
                         .thenComparingInt(id -> -priority(id)));
     }
@@ -215,9 +215,9 @@ public final class DetachedStandbys {
     private Optional<InstanceId> mostAdvanced(StandbyRecord standbys) {
         var eligible = new TreeMap<>(detached);
         eligible.keySet()
-                .removeIf(id -> objection(id).isPresent() || mayBeOfAnotherFork(state, observations, id, standbys));
+                .removeIf(id -> objection(id).isPresent() || mayBeOfAnotherFork(state, observed, id, standbys));
         var running = new TreeMap<>(eligible);
-        running.keySet().removeIf(id -> !observations.node(id).isRunningStandby());
+        running.keySet().removeIf(id -> !observed.node(id).isRunningStandby());
         return bestOf(without(lastResorts, running), standbys)
                 .or(() -> bestOf(without(LastResorts.failedCandidates(state), running), standbys))
                 .or(() -> bestOf(running, standbys))
@@ -235,13 +235,13 @@ public final class DetachedStandbys {
                 .max(Map.Entry.<InstanceId, Position>comparingByValue()
                         .thenComparing(entry -> isNamed(entry.getKey()))
                         .thenComparingLong(
-                                entry -> -observations.node(entry.getKey()).backlog())
+                                entry -> -observed.node(entry.getKey()).backlog())
                         .thenComparing(entry -> zones.isPreferred(entry.getKey()))
                         .thenComparingInt(entry -> priority(entry.getKey()))
                         .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())));
         return best.isPresent()
                         && standbys.isFencedBy(noFurtherThan(best.get().getValue()).stream()
-                                .filter(id -> !mayBeClonedPredecessor(state, observations, oldPrimary, id, standbys))
+                                .filter(id -> !mayBeClonedPredecessor(state, observed, oldPrimary, id, standbys))
                                 .toList())
                 ? best.map(Map.Entry::getKey)
                 : Optional.empty();
@@ -252,13 +252,13 @@ public final class DetachedStandbys {
      * primary's WAL if it was synchronous or was seen streaming from it. For any other, the number proves nothing.
      */
     static boolean mayBeOfAnotherFork(
-            ClusterState state, Observations observations, InstanceId id, StandbyRecord standbys) {
+            ClusterState state, Observations observed, InstanceId id, StandbyRecord standbys) {
         var wasSynchronous =
                 standbys.inForce().stream().anyMatch(set -> set.standbys().contains(id));
         return !wasSynchronous
                 && state.leader()
                         .filter(leader -> leader.epoch().equals(standbys.epoch()))
-                        .filter(leader -> observations.node(id).hasStreamedFrom(leader))
+                        .filter(leader -> observed.node(id).hasStreamedFrom(leader))
                         .isEmpty();
     }
 
@@ -268,7 +268,7 @@ public final class DetachedStandbys {
      */
     static boolean mayBeClonedPredecessor(
             ClusterState state,
-            Observations observations,
+            Observations observed,
             InstanceId oldPrimary,
             InstanceId id,
             StandbyRecord standbys) {
@@ -278,7 +278,7 @@ public final class DetachedStandbys {
                         .isEmpty()
                 && state.leader()
                         .flatMap(Leadership::begins)
-                        .filter(fork -> observations
+                        .filter(fork -> observed
                                 .node(id)
                                 .position()
                                 .filter(end -> end.isAtLeast(fork))
@@ -308,25 +308,25 @@ public final class DetachedStandbys {
         if (instance.flatMap(InstanceState::task).isPresent()) {
             return Optional.of("has a task in progress");
         }
-        if (observations.node(id).isOfAnotherSystem(state)) {
+        if (observed.node(id).isOfAnotherSystem(state)) {
             return Optional.of("has the data of another major version or cluster");
         }
         if (state.majorUpgrade().filter(upgrade -> upgrade.holds(id)).isPresent()) {
             return Optional.of("is kept stopped by a major upgrade");
         }
-        return isStandby(observations.node(id)) || isStoppedPredecessor(id)
+        return isStandby(observed.node(id)) || isStoppedPredecessor(id)
                 ? trust.objection(id)
                 : Optional.of("its PostgreSQL is not a standby");
     }
 
     /** Whether it is a stopped primary whose timeline a decision has ended. Any other may have been promoted by hand. */
     private boolean isStoppedPredecessor(InstanceId id) {
-        return observations
+        return observed
                         .node(id)
                         .postgres()
                         .filter(PostgresReport::isStopped)
                         .isPresent()
-                && position(observations.node(id))
+                && position(observed.node(id))
                         .flatMap(last -> state.givenUp()
                                 .flatMap(givenUp -> givenUp.from(last.timeline()))
                                 .filter(fork ->
@@ -354,7 +354,7 @@ public final class DetachedStandbys {
     }
 
     private CandidateVerdict verdict(InstanceId id, InstanceId chosen) {
-        var node = observations.node(id);
+        var node = observed.node(id);
         var has = Optional.ofNullable(detached.get(id));
         var most = detached.values().stream().max(Comparator.naturalOrder()).map(Position::lsn);
         var objection = has.isPresent()
@@ -365,7 +365,7 @@ public final class DetachedStandbys {
                 id.equals(chosen) ? Verdict.CHOSEN : objection.isPresent() ? Verdict.REJECTED : Verdict.ELIGIBLE,
                 objection.orElse("detached from the old primary"
                         + (id.equals(chosen) ? " and has the most WAL" : "")
-                        + LastResorts.pageDamage(observations, id)
+                        + LastResorts.pageDamage(observed, id)
                                 .map(_ -> "; has damaged pages, so it is the last resort")
                                 .orElse("")
                         + (zones.isPreferred(id) ? CandidateRanking.IN_PREFERRED_ZONE : "")),
@@ -387,7 +387,7 @@ public final class DetachedStandbys {
     /** The WAL that {@code next} has from the old primary alone, if it was seen streaming from it. */
     public Optional<SharedWal> sharedBy(InstanceId next) {
         return state.leader()
-                .filter(leader -> observations.node(next).hasStreamedFrom(leader))
+                .filter(leader -> observed.node(next).hasStreamedFrom(leader))
                 .flatMap(leader -> Optional.ofNullable(detached.get(next))
                         .filter(has -> has.timeline().equals(leader.timeline()))
                         .map(has -> new SharedWal(leader.epoch(), has.timeline(), has.lsn())
@@ -403,7 +403,7 @@ public final class DetachedStandbys {
                 .filter(other ->
                         !other.getKey().equals(next) && other.getValue().equals(end))
                 .map(Map.Entry::getKey)
-                .filter(id -> observations.node(id).hasStreamedFrom(leader)
+                .filter(id -> observed.node(id).hasStreamedFrom(leader)
                         && trust.objection(id).isEmpty())
                 .toList());
         this.end.filter(end::equals).ifPresent(_ -> others.add(oldPrimary));
@@ -425,7 +425,7 @@ public final class DetachedStandbys {
                 .filter(id ->
                         !state.instance(id).orElseThrow().hostOrNone().phase().keepsStopped())
                 .filter(id -> trust.divergence(id).isEmpty())
-                .filter(id -> !observations.node(id).isOfAnotherSystem(state))
+                .filter(id -> !observed.node(id).isOfAnotherSystem(state))
                 .toList();
         return there.isEmpty()
                 ? zones.restrict(next, state.quorumOf(others))

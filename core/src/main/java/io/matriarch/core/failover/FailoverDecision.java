@@ -28,12 +28,12 @@ import java.util.Optional;
 public final class FailoverDecision {
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
 
-    public FailoverDecision(ClusterState state, Observations observations, Instant now) {
+    public FailoverDecision(ClusterState state, Observations observed, Instant now) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.now = now;
     }
 
@@ -41,8 +41,8 @@ public final class FailoverDecision {
     public FailoverStarted automatic(OperationId operation, Assessment.Promote choice) {
         return LossBound.stated(
                 state,
-                observations,
-                started(newEpoch(operation), choice, Optional.empty()).affirmedAt(observations.affirmedAt()));
+                observed,
+                started(newEpoch(operation), choice, Optional.empty()).affirmedAt(observed.affirmedAt()));
     }
 
     /** Quorum mode: enough standbys have detached from the primary, and {@code candidate} has every acknowledged commit. */
@@ -57,7 +57,7 @@ public final class FailoverDecision {
                 .orElse("");
         var choice = new Assessment.Promote(
                 candidate,
-                LeaderEvidence.withCause(reason.formatted(change.from()), observations.node(change.from()))
+                LeaderEvidence.withCause(reason.formatted(change.from()), observed.node(change.from()))
                         + passedOver,
                 detached.evidence(now),
                 detached.verdicts(candidate),
@@ -83,7 +83,7 @@ public final class FailoverDecision {
             List<Evidence> evidence) {
         var choice = new Assessment.Promote(
                 candidate, reason, evidence, ranking.choosing(candidate), standbysUnder(candidate), Optional.empty());
-        return LossBound.stated(state, observations, started(newEpoch(operation), choice, Optional.empty()));
+        return LossBound.stated(state, observed, started(newEpoch(operation), choice, Optional.empty()));
     }
 
     /** An operator states that the primary is off. The best of {@code ranking} is promoted, and nothing bounds what it lacks. */
@@ -93,7 +93,7 @@ public final class FailoverDecision {
         var choice = new Assessment.Promote(
                 best.instance(),
                 reason,
-                List.of(LeaderEvidence.leaderKey(observations, now), new Evidence.OrderedByOperator(true, now)),
+                List.of(LeaderEvidence.leaderKey(observed, now), new Evidence.OrderedByOperator(true, now)),
                 ranking.choosing(best.instance()),
                 Optional.of(standbys).filter(_ -> state.isQuorum()),
                 Optional.empty());
@@ -126,7 +126,7 @@ public final class FailoverDecision {
                 List.of(),
                 standbysUnder(leader.instance()),
                 Optional.empty());
-        var known = CandidateRanking.lastKnownEnd(state, observations).bytesAheadOf(readable);
+        var known = CandidateRanking.lastKnownEnd(state, observed).bytesAheadOf(readable);
         return started(newEpoch(operation), choice, Optional.empty())
                 .withSharedWal(Optional.of(new SharedWal(leader.epoch(), leader.timeline(), readable)))
                 .losing(new PossibleLoss(known, Optional.empty()));
@@ -153,7 +153,7 @@ public final class FailoverDecision {
                 new Assessment.Promote(
                         candidate,
                         reason,
-                        List.of(LeaderEvidence.leaderKey(observations, now)),
+                        List.of(LeaderEvidence.leaderKey(observed, now)),
                         List.of(),
                         standbys,
                         Optional.empty()),
@@ -166,7 +166,7 @@ public final class FailoverDecision {
         var choice = new Assessment.Promote(
                 instance,
                 "point-in-time recovery to " + restoration.sentence()
-                        + observations
+                        + observed
                                 .node(instance)
                                 .report()
                                 .flatMap(report -> report.outcomeOf(task.operation()))
@@ -187,7 +187,7 @@ public final class FailoverDecision {
     private Origin newEpoch(OperationId operation) {
         return new Origin(
                 operation,
-                observations.nextAfter(state.epoch()),
+                observed.nextAfter(state.epoch()),
                 state.leader().map(Leadership::instance),
                 state.suspicion().map(Suspicion::lastWellAt).orElse(now),
                 state.suspicion().map(Suspicion::since).orElse(now));

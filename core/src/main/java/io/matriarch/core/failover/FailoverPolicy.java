@@ -28,23 +28,23 @@ public final class FailoverPolicy {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final PrimaryConfirmation confirmation;
 
     private FailoverPolicy(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = timings;
         this.now = now;
-        this.confirmation = new PrimaryConfirmation(state, leader, observations, timings, now);
+        this.confirmation = new PrimaryConfirmation(state, leader, observed, timings, now);
     }
 
     /** What to do about the primary as of {@code now}. */
-    public static Assessment assess(ClusterState state, Observations observations, Instant now) {
+    public static Assessment assess(ClusterState state, Observations observed, Instant now) {
         if (state.lifecycle() != Lifecycle.MANAGED
                 || state.change().isPresent()
                 || state.leader().isEmpty()) {
@@ -52,12 +52,12 @@ public final class FailoverPolicy {
         }
         var leader = state.leader().get();
         return LeaderEvidence.withCause(
-                new FailoverPolicy(state, leader, observations, Timings.of(state.settings()), now).assess(),
-                observations.node(leader.instance()));
+                new FailoverPolicy(state, leader, observed, Timings.of(state.settings()), now).assess(),
+                observed.node(leader.instance()));
     }
 
     private Assessment assess() {
-        var condition = LeaderCondition.of(state, leader, observations, timings, now);
+        var condition = LeaderCondition.of(state, leader, observed, timings, now);
         return switch (condition) {
             case LeaderCondition.Healthy _ ->
                 confirmation.ofKeyHolder(condition).orElseGet(this::whenHealthy);
@@ -72,7 +72,7 @@ public final class FailoverPolicy {
     }
 
     private Assessment delayed(Assessment answer, LeaderCondition condition) {
-        var delay = new DelayedFailover(state, leader, observations, timings, now);
+        var delay = new DelayedFailover(state, leader, observed, timings, now);
         return delay.isInForce() && isWaitedFor(condition, delay) ? delay.applyTo(answer) : answer;
     }
 
@@ -93,9 +93,9 @@ public final class FailoverPolicy {
     private FailoverRule rule() {
         return state.isQuorum()
                         || (!state.isStandby()
-                                && new SynchronousStandbys(state, leader, observations, timings, now).areRequired())
-                ? new QuorumFailover(state, leader, observations, timings, now)
-                : new AsyncFailover(state, leader, observations, timings, now);
+                                && new SynchronousStandbys(state, leader, observed, timings, now).areRequired())
+                ? new QuorumFailover(state, leader, observed, timings, now)
+                : new AsyncFailover(state, leader, observed, timings, now);
     }
 
     /**
@@ -119,11 +119,11 @@ public final class FailoverPolicy {
     /** An aborted change may have left a higher epoch behind. The primary is then confirmed in the next one. */
     private Assessment whenHealthy() {
         return confirmation.isInCurrentEpoch()
-                        || !observations.node(leader.instance()).isAttached()
+                        || !observed.node(leader.instance()).isAttached()
                         || confirmation.awaitsEtcd()
                 ? new Assessment.Nothing()
                 : confirmation.ofPrimary(
-                        List.of(LeaderEvidence.leaderKey(observations, now)),
+                        List.of(LeaderEvidence.leaderKey(observed, now)),
                         new CandidateRanking(List.of(), List.of()),
                         "it remained leader throughout an aborted leader change");
     }
@@ -134,8 +134,8 @@ public final class FailoverPolicy {
     }
 
     /** The holder of the leader key in an epoch after the primary's. */
-    public static Optional<InstanceId> laterKeyHolder(ClusterState state, Observations observations) {
-        return PrimaryConfirmation.laterKeyHolder(state, observations);
+    public static Optional<InstanceId> laterKeyHolder(ClusterState state, Observations observed) {
+        return PrimaryConfirmation.laterKeyHolder(state, observed);
     }
 
     /**
@@ -144,36 +144,36 @@ public final class FailoverPolicy {
      * force overrules this.
      */
     public static Optional<String> signsOfLife(
-            ClusterState state, Leadership leader, Observations observations, Instant now) {
-        return new Fencing(state, leader, observations, Timings.of(state.settings()), now).signsOfLife();
+            ClusterState state, Leadership leader, Observations observed, Instant now) {
+        return new Fencing(state, leader, observed, Timings.of(state.settings()), now).signsOfLife();
     }
 
     /** The primary's synchronous set, if enough of its standbys can be detached. */
     public static Optional<StoredStandbys> detachable(
-            ClusterState state, Leadership leader, Observations observations, Instant now) {
-        return new SynchronousStandbys(state, leader, observations, Timings.of(state.settings()), now).detachable();
+            ClusterState state, Leadership leader, Observations observed, Instant now) {
+        return new SynchronousStandbys(state, leader, observed, Timings.of(state.settings()), now).detachable();
     }
 
     /** How many standbys have to detach, and how many can. */
     public static String quorumExplanation(
-            ClusterState state, Leadership leader, Observations observations, Instant now) {
-        return new SynchronousStandbys(state, leader, observations, Timings.of(state.settings()), now)
+            ClusterState state, Leadership leader, Observations observed, Instant now) {
+        return new SynchronousStandbys(state, leader, observed, Timings.of(state.settings()), now)
                 .quorumExplanation();
     }
 
     /** Why the WAL of that member proves nothing about the commits that it has acknowledged. */
-    public static Optional<String> objectionToWal(ClusterState state, Observations observations, InstanceId member) {
-        return new WalTrust(state, observations).objection(member);
+    public static Optional<String> objectionToWal(ClusterState state, Observations observed, InstanceId member) {
+        return new WalTrust(state, observed).objection(member);
     }
 
     /** The evidence for a suspicion of the primary. */
     public static List<Evidence> evidenceOf(
-            Leadership leader, LeaderCondition condition, Observations observations, Instant now) {
-        return LeaderEvidence.of(leader, condition, observations, now);
+            Leadership leader, LeaderCondition condition, Observations observed, Instant now) {
+        return LeaderEvidence.of(leader, condition, observed, now);
     }
 
     /** The most WAL that any instance is known to have, or the primary to have had. */
-    public static Lsn lastKnownEnd(ClusterState state, Observations observations) {
-        return CandidateRanking.lastKnownEnd(state, observations);
+    public static Lsn lastKnownEnd(ClusterState state, Observations observed) {
+        return CandidateRanking.lastKnownEnd(state, observed);
     }
 }

@@ -22,20 +22,20 @@ final class FailsafeMode {
      * then, and an attempt would only disturb the primary. An agent that has just started does not know that yet, but
      * the members that acknowledged its predecessor's request do.
      */
-    static boolean isEtcdDownForAll(ClusterState state, Leadership leader, Observations observations) {
-        return observations.key() instanceof LeaderKey.Unknown && hasOpenAcknowledgement(state, leader, observations);
+    static boolean isEtcdDownForAll(ClusterState state, Leadership leader, Observations observed) {
+        return observed.key() instanceof LeaderKey.Unknown && hasOpenAcknowledgement(state, leader, observed);
     }
 
     /** Whether etcd answers this orchestrator, and has not answered the primary's agent for the length of its lease. */
-    static boolean isEtcdDownOnlyForPrimary(Leadership leader, Observations observations) {
-        return observations.key() instanceof LeaderKey.Absent
-                && appeal(observations.node(leader.instance())).isPresent();
+    static boolean isEtcdDownOnlyForPrimary(Leadership leader, Observations observed) {
+        return observed.key() instanceof LeaderKey.Absent
+                && appeal(observed.node(leader.instance())).isPresent();
     }
 
     /** Whether any member is still bound by its acknowledgement not to acquire the leader key. */
-    static boolean hasOpenAcknowledgement(ClusterState state, Leadership leader, Observations observations) {
+    static boolean hasOpenAcknowledgement(ClusterState state, Leadership leader, Observations observed) {
         return state.instances().keySet().stream()
-                .map(observations::node)
+                .map(observed::node)
                 .anyMatch(node -> appeal(node)
                         .filter(appeal -> appeal.leader().equals(leader.instance()))
                         .isPresent());

@@ -20,23 +20,23 @@ final class Fencing {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final SynchronousStandbys standbys;
 
-    Fencing(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    Fencing(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = timings;
         this.now = now;
-        this.standbys = new SynchronousStandbys(state, leader, observations, timings, now);
+        this.standbys = new SynchronousStandbys(state, leader, observed, timings, now);
     }
 
     /** Why it may, although its agent cannot be told to stop it; empty when a failover is safe. */
     Optional<String> signsOfLife() {
-        var node = observations.node(leader.instance());
+        var node = observed.node(leader.instance());
         if (node.fencedAt().isPresent() || state.isStandby()) {
             return Optional.empty();
         }
@@ -44,7 +44,7 @@ final class Fencing {
             return Optional.of(
                     "its synchronous standbys may still acknowledge its commits: " + standbys.quorumExplanation());
         }
-        if (node.isAttached() || !(observations.key() instanceof LeaderKey.Absent)) {
+        if (node.isAttached() || !(observed.key() instanceof LeaderKey.Absent)) {
             return Optional.empty();
         }
         if (node.contact() instanceof Contact.Detached gone && gone.hostAnswers()) {
@@ -59,9 +59,9 @@ final class Fencing {
     Optional<String> unexpiredLease() {
         return Optional.of(
                         "etcd has lost the cluster's keys: the primary may accept writes until its lease would have expired")
-                .filter(_ -> LossBound.isEtcdEmptied(observations)
+                .filter(_ -> LossBound.isEtcdEmptied(observed)
                         && now.isBefore(
-                                observations.keySince().plus(timings.lease().ttl())));
+                                observed.keySince().plus(timings.lease().ttl())));
     }
 
     private boolean mayStillBeAcknowledged(NodeView node) {
@@ -74,7 +74,7 @@ final class Fencing {
     List<Evidence> standbysStillServed() {
         var served = new ArrayList<Evidence>();
         for (var id : state.instances().keySet()) {
-            var node = observations.node(id);
+            var node = observed.node(id);
             if (!id.equals(leader.instance()) && node.isAttached() && receives(node)) {
                 served.add(new Evidence.StandbyReceives(id, node.position().orElse(Lsn.ZERO), now));
             }

@@ -20,30 +20,30 @@ final class LastResorts {
     private LastResorts() {}
 
     /** The worst last. */
-    static List<InstanceId> of(ClusterState state, Observations observations) {
+    static List<InstanceId> of(ClusterState state, Observations observed) {
         // The candidate of an aborted switchover is on no record, but may still hold the key.
         var holder = state.instances().keySet().stream()
                 .filter(id ->
-                        observations.isHeldBy(id) && !failedCandidates(state).contains(id))
+                        observed.isHeldBy(id) && !failedCandidates(state).contains(id))
                 .filter(id -> state.leader()
                         .filter(leader ->
-                                !leader.instance().equals(id) && leader.epoch().isBefore(observations.recordedEpoch()))
+                                !leader.instance().equals(id) && leader.epoch().isBefore(observed.recordedEpoch()))
                         .isPresent());
         var tried = Stream.concat(holder, failedCandidates(state).stream()).toList();
         var full = state.instances().keySet().stream()
-                .filter(id -> !tried.contains(id) && FreeSpace.isExhausted(observations.node(id)));
+                .filter(id -> !tried.contains(id) && FreeSpace.isExhausted(observed.node(id)));
         var damaged = state.instances().keySet().stream()
                 .filter(id -> !tried.contains(id)
-                        && !FreeSpace.isExhausted(observations.node(id))
-                        && (pageDamage(observations, id).isPresent()
+                        && !FreeSpace.isExhausted(observed.node(id))
+                        && (pageDamage(observed, id).isPresent()
                                 || HostEligibility.of(state, id)
                                         .promotionDrawback()
                                         .isPresent()));
         return Stream.of(damaged, full, tried.stream()).flatMap(some -> some).toList();
     }
 
-    static Optional<String> pageDamage(Observations observations, InstanceId id) {
-        return observations.node(id).storage().integrityOrNone().pageDamage();
+    static Optional<String> pageDamage(Observations observed, InstanceId id) {
+        return observed.node(id).storage().integrityOrNone().pageDamage();
     }
 
     static List<InstanceId> failedCandidates(ClusterState state) {

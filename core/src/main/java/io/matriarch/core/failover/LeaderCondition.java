@@ -75,17 +75,17 @@ public sealed interface LeaderCondition {
 
     /** The condition of {@code leader} as of {@code now}. */
     static LeaderCondition of(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
-        var node = observations.node(leader.instance());
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
+        var node = observed.node(leader.instance());
         return switch (node.contact()) {
-            case Contact.Detached gone -> whenDetached(gone, node, observations, timings, now);
+            case Contact.Detached gone -> whenDetached(gone, node, observed, timings, now);
             case Contact.Attached here when awaitsFirstCheck(here, node, timings, now) -> new Pending();
             case Contact.Attached _
-            when isSilentAndRefusing(state, leader, observations, timings, now) ->
+            when isSilentAndRefusing(state, leader, observed, timings, now) ->
                 new Unreachable(Duration.between(node.reportedAt().orElse(now), now), true);
             case Contact.Attached here ->
                 node.currentReport()
-                        .map(report -> whenAttached(state, leader, observations, report, timings, now))
+                        .map(report -> whenAttached(state, leader, observed, report, timings, now))
                         .orElseGet(() -> new Unreachable(
                                 Duration.between(node.reportedAt().orElse(here.since()), now), true));
         };
@@ -107,24 +107,24 @@ public sealed interface LeaderCondition {
 
     /** A silent agent is not waited for when the host has rebooted, say, and refuses the connections of a standby. */
     private static boolean isSilentAndRefusing(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
         var lately = now.minus(timings.silence());
-        return observations.node(leader.instance()).currentReport().isPresent()
-                && !observations.node(leader.instance()).reportedAfter(lately)
+        return observed.node(leader.instance()).currentReport().isPresent()
+                && !observed.node(leader.instance()).reportedAfter(lately)
                 && (state.isQuorum()
-                        || new SynchronousStandbys(state, leader, observations, timings, now).areRequired())
+                        || new SynchronousStandbys(state, leader, observed, timings, now).areRequired())
                 && state.instances().keySet().stream()
-                        .map(observations::node)
+                        .map(observed::node)
                         .filter(standby -> standby.reportedAfter(lately))
                         .anyMatch(standby -> standby.probed(address).equals(Optional.of(HostProbe.Result.REFUSED)));
     }
 
     private static LeaderCondition whenDetached(
-            Contact.Detached gone, NodeView node, Observations observations, Timings timings, Instant now) {
+            Contact.Detached gone, NodeView node, Observations observed, Timings timings, Instant now) {
         var silence = Duration.between(node.reportedAt().orElse(gone.since()), now);
         var timeout =
-                node.report().isPresent() ? timings.silence() : firstReportTimeout(gone, observations, timings, now);
+                node.report().isPresent() ? timings.silence() : firstReportTimeout(gone, observed, timings, now);
         return silence.compareTo(timeout) < 0 ? new Healthy() : new Unreachable(silence, gone.hostAnswers());
     }
 
@@ -133,10 +133,10 @@ public sealed interface LeaderCondition {
      * cut off, so the time counts from its first connection to any of them.
      */
     private static Duration firstReportTimeout(
-            Contact.Detached gone, Observations observations, Timings timings, Instant now) {
+            Contact.Detached gone, Observations observed, Timings timings, Instant now) {
         var usual = timings.silence().multipliedBy(4);
         var most = usual.plus(timings.lease().ttl());
-        var deaf = observations
+        var deaf = observed
                 .attachedSince()
                 .map(first -> Duration.between(gone.since(), first))
                 .orElseGet(() -> Duration.between(gone.since(), now));
@@ -147,27 +147,27 @@ public sealed interface LeaderCondition {
     private static LeaderCondition whenAttached(
             ClusterState state,
             Leadership leader,
-            Observations observations,
+            Observations observed,
             AgentReport report,
             Timings timings,
             Instant now) {
-        var node = observations.node(leader.instance());
+        var node = observed.node(leader.instance());
         var server = report.postgres();
         var seenAt = node.reportedAt().orElse(now);
         // In a pause no failover ends the wait, so a primary that is not strict goes on without its standbys.
         var goesOnAlone = state.paused() && !SyncPolicy.of(state.settings()).strict();
         var cutOff = report.commitsWait()
                 && !goesOnAlone
-                && new SynchronousStandbys(state, leader, observations, timings, now).isPrimaryCutOff();
-        var full = server.isWritable() && FreeSpace.isExhaustedOnlyOnPrimary(state, leader.instance(), observations);
+                && new SynchronousStandbys(state, leader, observed, timings, now).isPrimaryCutOff();
+        var full = server.isWritable() && FreeSpace.isExhaustedOnlyOnPrimary(state, leader.instance(), observed);
         if (serves(state, report) && !cutOff && !full) {
             // One late report of a standby must not end the suspicion, or pg_failover_delay would begin again.
-            return report.commitsWait() && new DelayedFailover(state, leader, observations, timings, now).isRunning()
+            return report.commitsWait() && new DelayedFailover(state, leader, observed, timings, now).isRunning()
                     ? new Pending()
                     : new Healthy();
         }
-        if ((isBeingRestarted(state, leader, observations, timings, now) || isBeingCloned(state, leader))
-                && !hasLostItsLease(report, observations, timings, now)) {
+        if ((isBeingRestarted(state, leader, observed, timings, now) || isBeingCloned(state, leader))
+                && !hasLostItsLease(report, observed, timings, now)) {
             return new Pending();
         }
         // Its members have the same WAL, so the next leader would have to do the same.
@@ -179,7 +179,7 @@ public sealed interface LeaderCondition {
         var late = server.state() == ServerState.UNKNOWN && report.heldEpoch().isPresent();
         if (late
                 && state.suspicion().isEmpty()
-                && WalProgress.absentFor(state, leader, observations, timings, now)
+                && WalProgress.absentFor(state, leader, observed, timings, now)
                                 .compareTo(timings.tolerance())
                         < 0) {
             return new Pending();
@@ -224,7 +224,7 @@ public sealed interface LeaderCondition {
      * earliest.
      */
     private static boolean isBeingRestarted(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         return state.instance(leader.instance())
                 .flatMap(instance -> instance.task())
                 .filter(task -> task.kind() == TaskKind.RESTART)
@@ -234,7 +234,7 @@ public sealed interface LeaderCondition {
                                 .filter(failure -> !failure.since().isAfter(sent))
                                 .isEmpty())
                         .orElse(task.startedAt()))
-                .map(sent -> sent.isAfter(observations.startedAt()) ? sent : observations.startedAt())
+                .map(sent -> sent.isAfter(observed.startedAt()) ? sent : observed.startedAt())
                 .filter(since -> now.isBefore(since.plus(timings.restart())))
                 .isPresent();
     }
@@ -244,10 +244,10 @@ public sealed interface LeaderCondition {
      * reach etcd.
      */
     private static boolean hasLostItsLease(
-            AgentReport report, Observations observations, Timings timings, Instant now) {
+            AgentReport report, Observations observed, Timings timings, Instant now) {
         return report.authority().isZero()
-                && observations.key() instanceof LeaderKey.Absent
-                && !now.isBefore(observations.keySince().plus(timings.silence()));
+                && observed.key() instanceof LeaderKey.Absent
+                && !now.isBefore(observed.keySince().plus(timings.silence()));
     }
 
     private static String describe(AgentReport report) {

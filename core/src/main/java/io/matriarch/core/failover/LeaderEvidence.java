@@ -17,7 +17,7 @@ final class LeaderEvidence {
     private LeaderEvidence() {}
 
     /** The evidence for a suspicion of the primary. */
-    static List<Evidence> of(Leadership leader, LeaderCondition condition, Observations observations, Instant now) {
+    static List<Evidence> of(Leadership leader, LeaderCondition condition, Observations observed, Instant now) {
         var evidence = new ArrayList<Evidence>();
         switch (condition) {
             case LeaderCondition.Healthy w -> {}
@@ -29,20 +29,20 @@ final class LeaderEvidence {
             case LeaderCondition.Unreachable u ->
                 evidence.add(new Evidence.AgentUnreachable(leader.instance(), u.silence(), now));
         }
-        evidence.add(leaderKey(observations, now));
-        observations
+        evidence.add(leaderKey(observed, now));
+        observed
                 .node(leader.instance())
                 .fencedAt()
                 .ifPresent(at -> evidence.add(new Evidence.FencedOverSsh(leader.instance(), at)));
         return evidence;
     }
 
-    static Evidence leaderKey(Observations observations, Instant now) {
-        return switch (observations.key()) {
+    static Evidence leaderKey(Observations observed, Instant now) {
+        return switch (observed.key()) {
             case LeaderKey.Held held -> new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now);
             case LeaderKey.Absent absent -> new Evidence.LeaderKeyAbsent(absent.revision(), now);
             case LeaderKey.Unknown u ->
-                new Evidence.LeaderKeyUnknown(Duration.between(observations.keySince(), now), now);
+                new Evidence.LeaderKeyUnknown(Duration.between(observed.keySince(), now), now);
         };
     }
 

@@ -24,12 +24,12 @@ public final class LossBound {
     private LossBound() {}
 
     /** Why a failover might lose more than {@code pg_rpo}, however near a candidate is to the WAL that was reported. */
-    public static Optional<String> objection(ClusterState state, Leadership leader, Observations observations) {
-        var endIsReported = server(leader, observations)
+    public static Optional<String> objection(ClusterState state, Leadership leader, Observations observed) {
+        var endIsReported = server(leader, observed)
                         .flatMap(PostgresReport::position)
                         .isPresent()
-                && new WalTrust(state, observations).damage(leader.instance()).isEmpty();
-        return isOnRecord(leader, observations) && !endIsReported && !state.isStandby() && !state.isQuorum()
+                && new WalTrust(state, observed).damage(leader.instance()).isEmpty();
+        return isOnRecord(leader, observed) && !endIsReported && !state.isStandby() && !state.isQuorum()
                 ? Optional.of(
                         "%s recorded in etcd that its standbys may lag by more than pg_rpo (%d bytes), and the end of its WAL is unknown; bring it back, or accept the loss with `matriarch failover %s --force`"
                                 .formatted(leader.instance(), state.settings().rpoBytes(), state.name()))
@@ -50,56 +50,56 @@ public final class LossBound {
     }
 
     /** {@code failover} with its possible loss, where it replaces a primary by a standby. */
-    public static FailoverStarted stated(ClusterState state, Observations observations, FailoverStarted failover) {
+    public static FailoverStarted stated(ClusterState state, Observations observed, FailoverStarted failover) {
         var lag = failover.candidates().stream()
                 .filter(verdict -> verdict.instance().equals(failover.to()))
                 .findFirst()
                 .flatMap(CandidateVerdict::lagBytes);
         return state.leader()
                 .filter(leader -> !state.isStandby() && !leader.instance().equals(failover.to()))
-                .filter(_ -> !observations.isHeldBy(failover.to()))
-                .map(leader -> failover.losing(lag.map(bytes -> loss(state, leader, observations, failover.to(), bytes))
+                .filter(_ -> !observed.isHeldBy(failover.to()))
+                .map(leader -> failover.losing(lag.map(bytes -> loss(state, leader, observed, failover.to(), bytes))
                         .orElseGet(() -> new PossibleLoss(0, Optional.empty()))))
                 .orElse(failover);
     }
 
     private static PossibleLoss loss(
-            ClusterState state, Leadership leader, Observations observations, InstanceId candidate, long lagBytes) {
-        if (server(leader, observations).filter(PostgresReport::isStopped).isPresent()
-                && new WalTrust(state, observations).isEndOfWal(leader.instance())) {
+            ClusterState state, Leadership leader, Observations observed, InstanceId candidate, long lagBytes) {
+        if (server(leader, observed).filter(PostgresReport::isStopped).isPresent()
+                && new WalTrust(state, observed).isEndOfWal(leader.instance())) {
             return PossibleLoss.exactly(lagBytes);
         }
         if (state.isQuorum()
-                || isOnRecord(leader, observations)
-                || isEtcdEmptied(observations)
-                || observations.node(candidate).storage().kept().isPresent()) {
+                || isOnRecord(leader, observed)
+                || isEtcdEmptied(observed)
+                || observed.node(candidate).storage().kept().isPresent()) {
             return new PossibleLoss(lagBytes, Optional.empty());
         }
-        var has = observations.node(candidate).readable().orElse(Lsn.ZERO);
+        var has = observed.node(candidate).readable().orElse(Lsn.ZERO);
         var best = state.instances().keySet().stream()
                 .filter(id ->
-                        !id.equals(leader.instance()) && !observations.node(id).isOfAnotherSystem(state))
-                .flatMap(id -> observations.node(id).lastEnd().stream())
+                        !id.equals(leader.instance()) && !observed.node(id).isOfAnotherSystem(state))
+                .flatMap(id -> observed.node(id).lastEnd().stream())
                 .reduce(has, Lsn::max);
         var unreported = best.bytesAheadOf(has) + state.settings().rpoBytes();
         return new PossibleLoss(lagBytes, Optional.of(Math.max(lagBytes, unreported)));
     }
 
     /** The epoch stays in etcd when a lease expires. If that is gone, a valid leader key and a record of lag may have gone with it. */
-    static boolean isEtcdEmptied(Observations observations) {
-        return observations.key() instanceof LeaderKey.Absent absent
+    static boolean isEtcdEmptied(Observations observed) {
+        return observed.key() instanceof LeaderKey.Absent absent
                 && absent.epoch().equals(Epoch.NONE);
     }
 
-    private static boolean isOnRecord(Leadership leader, Observations observations) {
-        return observations
+    private static boolean isOnRecord(Leadership leader, Observations observed) {
+        return observed
                 .key()
                 .ahead()
                 .filter(leader.instance().value()::equals)
                 .isPresent();
     }
 
-    private static Optional<PostgresReport> server(Leadership leader, Observations observations) {
-        return observations.node(leader.instance()).currentReport().map(AgentReport::postgres);
+    private static Optional<PostgresReport> server(Leadership leader, Observations observed) {
+        return observed.node(leader.instance()).currentReport().map(AgentReport::postgres);
     }
 }

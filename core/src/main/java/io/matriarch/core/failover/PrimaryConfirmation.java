@@ -27,15 +27,15 @@ final class PrimaryConfirmation {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
 
     PrimaryConfirmation(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = timings;
         this.now = now;
     }
@@ -43,7 +43,7 @@ final class PrimaryConfirmation {
     /** The holder of the leader key may have accepted writes, whatever the old primary reported last. */
     Optional<Assessment> ofKeyHolder(LeaderCondition condition) {
         return successor()
-                .filter(holder -> !observations.reportsNoWrites(holder, timings.silence(), now))
+                .filter(holder -> !observed.reportsNoWrites(holder, timings.silence(), now))
                 .map(holder -> confirm(holder, condition))
                 .or(() -> successor()
                         .filter(this::mayBePromoting)
@@ -56,18 +56,18 @@ final class PrimaryConfirmation {
 
     /** A server reports as a standby until its promotion ends. In quorum mode it could acknowledge nothing once its standbys have moved on. */
     private boolean mayBePromoting(InstanceId holder) {
-        var node = observations.node(holder);
+        var node = observed.node(holder);
         return !state.isQuorum()
                 && node.isRunningStandby()
                 && node.currentReport()
                         .filter(word -> word.heldEpoch().equals(Optional.of(word.accepted())))
                         .isPresent()
-                && now.isBefore(observations.keySince().plus(timings.silence()));
+                && now.isBefore(observed.keySince().plus(timings.silence()));
     }
 
     /** A candidate that acquired the leader key after its failover was aborted. */
     Optional<InstanceId> successor() {
-        return laterKeyHolder(state, observations).filter(holder -> !holder.equals(leader.instance()));
+        return laterKeyHolder(state, observed).filter(holder -> !holder.equals(leader.instance()));
     }
 
     static boolean followsAbortedPromotion(ClusterState state) {
@@ -82,8 +82,8 @@ final class PrimaryConfirmation {
     }
 
     /** The holder of the leader key in an epoch after the primary's. */
-    static Optional<InstanceId> laterKeyHolder(ClusterState state, Observations observations) {
-        return switch (observations.key()) {
+    static Optional<InstanceId> laterKeyHolder(ClusterState state, Observations observed) {
+        return switch (observed.key()) {
             case LeaderKey.Held held
             when state.leader()
                     .filter(leader -> leader.epoch().isBefore(held.epoch()))
@@ -96,7 +96,7 @@ final class PrimaryConfirmation {
     }
 
     private Assessment confirm(InstanceId holder, LeaderCondition condition) {
-        var node = observations.node(holder);
+        var node = observed.node(holder);
         var verdict = new CandidateVerdict(
                 holder,
                 Verdict.CHOSEN,
@@ -108,7 +108,7 @@ final class PrimaryConfirmation {
                 holder,
                 "%s acquired the leader key after its failover was aborted, and may have accepted writes"
                         .formatted(holder),
-                LeaderEvidence.of(leader, condition, observations, now),
+                LeaderEvidence.of(leader, condition, observed, now),
                 List.of(verdict),
                 standbysUnder(holder),
                 syncSetRevision());
@@ -117,13 +117,13 @@ final class PrimaryConfirmation {
     /** The current primary stays primary in the next epoch. */
     Assessment ofPrimary(List<Evidence> evidence, CandidateRanking others, String why) {
         var verdicts = new ArrayList<>(others.verdicts());
-        var node = observations.node(leader.instance());
+        var node = observed.node(leader.instance());
         verdicts.add(new CandidateVerdict(
                 leader.instance(),
                 Verdict.CHOSEN,
                 why,
                 node.position(),
-                Optional.of(PrimaryTimeline.applyTo(leader, state, observations).timeline()),
+                Optional.of(PrimaryTimeline.applyTo(leader, state, observed).timeline()),
                 Optional.of(0L)));
         return new Assessment.Promote(
                 leader.instance(),
@@ -144,8 +144,8 @@ final class PrimaryConfirmation {
      * would stop accepting writes. No member has received the aborted change, so none needs the next epoch.
      */
     boolean awaitsEtcd() {
-        var mayLackEtcd = !observations.isHeldBy(leader.instance())
-                || observations
+        var mayLackEtcd = !observed.isHeldBy(leader.instance())
+                || observed
                         .node(leader.instance())
                         .currentReport()
                         .flatMap(AgentReport::appeal)
@@ -154,9 +154,9 @@ final class PrimaryConfirmation {
         return mayLackEtcd
                 && !state.isStandby()
                 && !followsAbortedPromotion(state)
-                && !leader.epoch().isBefore(observations.recordedEpoch())
+                && !leader.epoch().isBefore(observed.recordedEpoch())
                 && state.instances().keySet().stream()
-                        .flatMap(id -> observations.node(id).report().stream())
+                        .flatMap(id -> observed.node(id).report().stream())
                         .noneMatch(report -> leader.epoch().isBefore(report.accepted()));
     }
 
@@ -169,6 +169,6 @@ final class PrimaryConfirmation {
      * revision.
      */
     private Optional<Long> syncSetRevision() {
-        return state.isQuorum() ? observations.key().standbys().map(StoredStandbys::revision) : Optional.empty();
+        return state.isQuorum() ? observed.key().standbys().map(StoredStandbys::revision) : Optional.empty();
     }
 }

@@ -20,17 +20,17 @@ final class PrimaryTimeline {
     private PrimaryTimeline() {}
 
     /** {@code leader} with the timeline against which candidates are judged. */
-    static Leadership applyTo(Leadership leader, ClusterState state, Observations observations) {
+    static Leadership applyTo(Leadership leader, ClusterState state, Observations observed) {
         if (state.isQuorum() || state.isStandby() || state.spentTimeline().isEmpty()) {
             return leader;
         }
-        var node = observations.node(leader.instance());
+        var node = observed.node(leader.instance());
         return node.postgres()
                 .filter(_ -> !node.isOfAnotherSystem(state))
                 .flatMap(PostgresReport::timeline)
                 // The last report over a lost connection may be from before the promotion.
                 .filter(own -> isLater(own, leader) || node.currentReport().isPresent())
-                .or(() -> isPromotionUnreported(leader) ? inferred(leader, state, observations) : Optional.empty())
+                .or(() -> isPromotionUnreported(leader) ? inferred(leader, state, observed) : Optional.empty())
                 .filter(timeline -> isLater(timeline, leader))
                 .map(timeline -> leader.withTimeline(timeline))
                 .orElse(leader);
@@ -43,10 +43,10 @@ final class PrimaryTimeline {
     }
 
     /** The timeline of a standby that has followed it; or the reserved one, if a standby has gone past the switch point without it. */
-    private static Optional<Timeline> inferred(Leadership leader, ClusterState state, Observations observations) {
+    private static Optional<Timeline> inferred(Leadership leader, ClusterState state, Observations observed) {
         var ends = state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()))
-                .map(observations::node)
+                .map(observed::node)
                 .filter(node -> node.isRunningStandby() && !node.isOfAnotherSystem(state))
                 .flatMap(node -> node.postgres().flatMap(ReportChanges::endOf).stream())
                 .toList();

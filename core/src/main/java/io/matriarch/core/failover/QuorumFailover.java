@@ -34,7 +34,7 @@ final class QuorumFailover implements FailoverRule {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final SynchronousStandbys standbys;
@@ -42,16 +42,16 @@ final class QuorumFailover implements FailoverRule {
     private final SilentAgent agent;
     private final AbortedSuccessor successor;
 
-    QuorumFailover(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+    QuorumFailover(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = timings;
         this.now = now;
-        this.agent = new SilentAgent(state, leader, observations, timings, now);
-        this.successor = new AbortedSuccessor(state, leader, observations);
-        this.trust = new WalTrust(state, observations);
-        this.standbys = new SynchronousStandbys(state, leader, observations, timings, now);
+        this.agent = new SilentAgent(state, leader, observed, timings, now);
+        this.successor = new AbortedSuccessor(state, leader, observed);
+        this.trust = new WalTrust(state, observed);
+        this.standbys = new SynchronousStandbys(state, leader, observed, timings, now);
     }
 
     /**
@@ -109,7 +109,7 @@ final class QuorumFailover implements FailoverRule {
     private boolean mustKeepItsWal() {
         return leader.epoch().equals(state.epoch())
                 && state.suspicion().filter(Suspicion::restartOrdered).isEmpty()
-                && observations
+                && observed
                         .node(leader.instance())
                         .postgres()
                         .flatMap(PostgresReport::crashCause)
@@ -130,7 +130,7 @@ final class QuorumFailover implements FailoverRule {
     private boolean awaitsStandbyReports(LeaderCondition.Stopped stopped) {
         return now.isBefore(stopped.seenAt().plus(timings.evidenceWait()))
                 && standbys.runningSynchronous()
-                        .anyMatch(id -> !observations.node(id).reportedAfter(stopped.seenAt()));
+                        .anyMatch(id -> !observed.node(id).reportedAfter(stopped.seenAt()));
     }
 
     /**
@@ -139,7 +139,7 @@ final class QuorumFailover implements FailoverRule {
      */
     private boolean wasStoppedByAbortedFailover() {
         return leader.epoch().isBefore(state.epoch())
-                && !FreeSpace.isExhausted(observations.node(leader.instance()))
+                && !FreeSpace.isExhausted(observed.node(leader.instance()))
                 && trust.damage(leader.instance()).isEmpty()
                 && state.suspicion()
                         .filter(s -> s.isLastTried(leader.instance()))
@@ -149,9 +149,9 @@ final class QuorumFailover implements FailoverRule {
     /** The promotion of a standby cluster was aborted before etcd recorded it. No synchronous set exists to detach, so only this leader can be tried. */
     private boolean wasNeverPromoted() {
         return PrimaryConfirmation.followsAbortedPromotion(state)
-                && !(observations.key() instanceof LeaderKey.Unknown)
-                && observations.recordedEpoch().equals(leader.epoch())
-                && !FreeSpace.isExhausted(observations.node(leader.instance()))
+                && !(observed.key() instanceof LeaderKey.Unknown)
+                && observed.recordedEpoch().equals(leader.epoch())
+                && !FreeSpace.isExhausted(observed.node(leader.instance()))
                 && trust.damage(leader.instance()).isEmpty();
     }
 
@@ -189,7 +189,7 @@ final class QuorumFailover implements FailoverRule {
         }
         if ((wasStoppedByAbortedFailover() || wasNeverPromoted())
                 && successor.isRuledOut()
-                && observations.node(leader.instance()).isRunningStandby()) {
+                && observed.node(leader.instance()).isRunningStandby()) {
             return confirmPrimary(
                     "the previous failover attempt was aborted and left it running as a standby", score.evidence());
         }
@@ -247,7 +247,7 @@ final class QuorumFailover implements FailoverRule {
 
     /** Whether the postmaster refuses connections, or the host's kernel answers no witness at all. */
     private boolean isGone(LeaderCondition.Unreachable gone) {
-        if (observations.node(leader.instance()).fencedAt().isPresent()) {
+        if (observed.node(leader.instance()).fencedAt().isPresent()) {
             return true;
         }
         return !standbys.isProbedAs(HostProbe.Result.ACCEPTED)
@@ -265,7 +265,7 @@ final class QuorumFailover implements FailoverRule {
     private boolean isHung() {
         return agent.reportsFreeze()
                 ? agent.isFrozenTooLong()
-                : WalProgress.isHung(state, leader, observations, timings, now);
+                : WalProgress.isHung(state, leader, observed, timings, now);
     }
 
     private FailureScore score(LeaderCondition condition) {
@@ -304,7 +304,7 @@ final class QuorumFailover implements FailoverRule {
             return isHung() ? FailureScore.CERTAIN : FailureScore.DOUBT;
         }
         var suspected = state.suspicion().map(Suspicion::since).orElse(now);
-        var attached = observations.node(leader.instance()).contact().since();
+        var attached = observed.node(leader.instance()).contact().since();
         var since = attached.isAfter(suspected) ? attached : suspected;
         var lacksOnlyKey = unhealthy.cause() == Cause.STARTING_UP && agent.reportsWritable();
         if (!now.isBefore(since.plus(lacksOnlyKey ? timings.tolerance() : UNHEALTHY_TIMEOUT))) {
@@ -338,11 +338,11 @@ final class QuorumFailover implements FailoverRule {
     }
 
     private Lsn positionOf(InstanceId standby) {
-        return observations.node(standby).position().orElse(Lsn.ZERO);
+        return observed.node(standby).position().orElse(Lsn.ZERO);
     }
 
     private List<Evidence> evidence(LeaderCondition condition) {
-        return LeaderEvidence.of(leader, condition, observations, now);
+        return LeaderEvidence.of(leader, condition, observed, now);
     }
 
     private static Assessment wait(String code, String reason, List<Evidence> evidence) {

@@ -32,21 +32,21 @@ public final class RecordedInputs {
     public static List<ClusterEvent> addTo(
             List<ClusterEvent> events,
             ClusterState state,
-            Observations observations,
+            Observations observed,
             Optional<DecisionInputs.Request> request) {
         return events.isEmpty()
                 ? events
                 : events.stream()
                         .map(event -> event instanceof PolicyDecision decision
-                                ? decision.decidedOn(of(state, observations, request))
+                                ? decision.decidedOn(of(state, observed, request))
                                 : event)
                         .toList();
     }
 
     /** The inputs of a decision in a cluster that has a primary. */
     public static DecisionInputs of(
-            ClusterState state, Observations observations, Optional<DecisionInputs.Request> request) {
-        var leader = PrimaryTimeline.applyTo(state.leader().orElseThrow(), state, observations);
+            ClusterState state, Observations observed, Optional<DecisionInputs.Request> request) {
+        var leader = PrimaryTimeline.applyTo(state.leader().orElseThrow(), state, observed);
         return new DecisionInputs(
                 state.settings().rto(),
                 state.settings().rpoBytes(),
@@ -64,7 +64,7 @@ public final class RecordedInputs {
                 request,
                 RecordedObservations.of(
                         state,
-                        observations,
+                        observed,
                         request.filter(DecisionInputs.Request::switchover).isPresent()),
                 Optional.of(ZonePolicy.of(state.settings())).filter(policy -> !policy.equals(ZonePolicy.NONE)),
                 SyncPolicy.of(state.settings()).nodeCount(),

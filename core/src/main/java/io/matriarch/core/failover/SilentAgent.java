@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** How long a primary is waited for when only its agent or etcd has failed, so that it is frozen or runs on (ADR 61). */
-record SilentAgent(ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+record SilentAgent(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
 
     /** What is left of {@code pg_rto} after a promotion. */
     Duration timeout() {
@@ -30,7 +30,7 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observati
 
     /** A frozen postmaster's kernel accepts handshakes until its queue is full, and refuses none. */
     boolean mayBeFrozen(LeaderCondition.Unreachable gone) {
-        var standbys = new SynchronousStandbys(state, leader, observations, timings, now);
+        var standbys = new SynchronousStandbys(state, leader, observed, timings, now);
         return leader.epoch().equals(state.epoch())
                 && !standbys.isProbedAs(HostProbe.Result.REFUSED)
                 && (gone.hostAnswers() || standbys.isProbedAs(HostProbe.Result.ACCEPTED));
@@ -48,11 +48,11 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observati
      */
     private boolean isAboutToThaw(Instant frozenSince) {
         var attached = primary().contact().since();
-        var hasReturned = attached.isAfter(observations.startedAt().plus(timings.tolerance()))
+        var hasReturned = attached.isAfter(observed.startedAt().plus(timings.tolerance()))
                 && !hasLasted(attached, timings.tolerance())
                 && !hasLasted(frozenSince, timeout().plus(timings.promotion().dividedBy(2)));
-        var hasKeyAgain = observations.isHeldBy(leader.instance())
-                && !hasLasted(observations.keySince(), timings.silence())
+        var hasKeyAgain = observed.isHeldBy(leader.instance())
+                && !hasLasted(observed.keySince(), timings.silence())
                 && !hasLasted(frozenSince, state.settings().rto().minus(timings.silence()));
         return primary().isAttached() && (hasReturned || hasKeyAgain);
     }
@@ -72,14 +72,14 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observati
      */
     boolean isAbsentTooLong() {
         return areOthersConnectedFor(timeout())
-                && hasLasted(observations.startedAt(), timeout())
-                && hasLasted(primary().lastHealthyAt().orElse(observations.startedAt()), timeout())
+                && hasLasted(observed.startedAt(), timeout())
+                && hasLasted(primary().lastHealthyAt().orElse(observed.startedAt()), timeout())
                 && isLeaseLongExpired();
     }
 
     /** When all agents return, the primary's need not be the first. */
     boolean areOthersConnectedFor(Duration time) {
-        return observations
+        return observed
                 .attachedSince(state.instances().keySet())
                 .filter(since -> hasLasted(since, time))
                 .isPresent();
@@ -95,17 +95,17 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observati
     boolean haveAgentsReturnedWithin(Duration time) {
         return !reportsFreeze()
                 && leader.epoch().equals(state.epoch())
-                && observations
+                && observed
                         .attachedSince(state.instances().keySet())
-                        .filter(since -> since.isAfter(observations.startedAt().plus(timings.tolerance())))
+                        .filter(since -> since.isAfter(observed.startedAt().plus(timings.tolerance())))
                         .filter(since -> !hasLasted(since, time))
                         .isPresent();
     }
 
     /** The last renewal was one TTL before the key expired. */
     private boolean isLeaseLongExpired() {
-        return observations.key() instanceof LeaderKey.Absent
-                && hasLasted(observations.keySince().minus(timings.lease().ttl()), timeout());
+        return observed.key() instanceof LeaderKey.Absent
+                && hasLasted(observed.keySince().minus(timings.lease().ttl()), timeout());
     }
 
     private boolean hasLasted(Instant since, Duration time) {
@@ -113,6 +113,6 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observati
     }
 
     private NodeView primary() {
-        return observations.node(leader.instance());
+        return observed.node(leader.instance());
     }
 }

@@ -27,15 +27,15 @@ final class SynchronousStandbys {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
 
     SynchronousStandbys(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = timings;
         this.now = now;
     }
@@ -45,7 +45,7 @@ final class SynchronousStandbys {
      * however long ago its lease has expired.
      */
     boolean areRequired() {
-        return observations
+        return observed
                 .standbysOf(leader.epoch())
                 .filter(stored -> !stored.record().inForce().contains(StandbySet.NONE))
                 .isPresent();
@@ -56,7 +56,7 @@ final class SynchronousStandbys {
      * includes the primary's sets.
      */
     Optional<StoredStandbys> record() {
-        return observations
+        return observed
                 .key()
                 .standbys()
                 .filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
@@ -72,11 +72,11 @@ final class SynchronousStandbys {
 
     /** One whose WAL position is not known yet reports it when it detaches. */
     private SortedSet<InstanceId> quorumMembers() {
-        var quorumMembers = new WalTrust(state, observations).quorumMembers(reachable());
+        var quorumMembers = new WalTrust(state, observed).quorumMembers(reachable());
         record().ifPresent(stored ->
-                quorumMembers.removeIf(id -> observations.node(id).position().isPresent()
+                quorumMembers.removeIf(id -> observed.node(id).position().isPresent()
                         && DetachedStandbys.mayBeClonedPredecessor(
-                                state, observations, leader.instance(), id, stored.record())));
+                                state, observed, leader.instance(), id, stored.record())));
         return quorumMembers;
     }
 
@@ -90,7 +90,7 @@ final class SynchronousStandbys {
     }
 
     String quorumExplanation() {
-        var trust = new WalTrust(state, observations);
+        var trust = new WalTrust(state, observed);
         var quorumMembers = quorumMembers();
         var others = reachable().stream()
                 .filter(id -> !quorumMembers.contains(id))
@@ -116,7 +116,7 @@ final class SynchronousStandbys {
         }
         return record().map(stored -> stored.record().describeDetachments(reachable))
                 .orElse(
-                        observations.key() instanceof LeaderKey.Unknown
+                        observed.key() instanceof LeaderKey.Unknown
                                 ? "the synchronous standby set is not available from etcd"
                                 : "the primary has not enabled synchronous replication yet, so no standby is known to have every commit");
     }
@@ -145,16 +145,16 @@ final class SynchronousStandbys {
     /** The standbys that receive from the primary, or those that do not. */
     List<InstanceId> witnesses(boolean receiving) {
         return reachable().stream()
-                .filter(id -> observations.node(id).isRunningStandby())
+                .filter(id -> observed.node(id).isRunningStandby())
                 .filter(id -> receiving
                         || !state.instance(id).orElseThrow().spec().patroni().nostream())
-                .filter(id -> receives(observations.node(id)) == receiving)
+                .filter(id -> receives(observed.node(id)) == receiving)
                 .toList();
     }
 
     Stream<InstanceId> runningSynchronous() {
         return reachable().stream()
-                .filter(id -> observations.node(id).isRunningStandby())
+                .filter(id -> observed.node(id).isRunningStandby())
                 .filter(id -> record().stream()
                         .flatMap(stored -> stored.record().inForce().stream())
                         .anyMatch(set -> set.standbys().contains(id)));
@@ -165,7 +165,7 @@ final class SynchronousStandbys {
     }
 
     private boolean isProbedAs(HostProbe.Result result, InstanceId standby) {
-        return observations
+        return observed
                 .node(standby)
                 .probed(address())
                 .filter(result::equals)
@@ -175,15 +175,15 @@ final class SynchronousStandbys {
     /** A decider that began after the network was cut has only the recorded membership to go by. */
     private boolean hasStreamed(InstanceId standby) {
         var hasJoined = state.instance(standby).orElseThrow().membership() == Membership.JOINED;
-        return observations.node(standby).hasStreamedFrom(leader)
-                || (hasJoined && leader.since().plus(timings.lease().ttl()).isBefore(observations.startedAt()));
+        return observed.node(standby).hasStreamedFrom(leader)
+                || (hasJoined && leader.since().plus(timings.lease().ttl()).isBefore(observed.startedAt()));
     }
 
     private boolean hasCandidate(SortedSet<InstanceId> standbys) {
         return standbys.stream()
                 .filter(id -> HostEligibility.of(state, id).asCandidate().mayBePromoted())
                 .anyMatch(id -> record().filter(
-                                stored -> DetachedStandbys.mayBeOfAnotherFork(state, observations, id, stored.record()))
+                                stored -> DetachedStandbys.mayBeOfAnotherFork(state, observed, id, stored.record()))
                         .isEmpty());
     }
 
@@ -191,7 +191,7 @@ final class SynchronousStandbys {
         return state.instances().values().stream()
                 .filter(instance -> instance.task().isEmpty())
                 .map(InstanceState::id)
-                .filter(id -> !id.equals(leader.instance()) && isFresh(observations.node(id)))
+                .filter(id -> !id.equals(leader.instance()) && isFresh(observed.node(id)))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -23,15 +23,15 @@ public final class UnfencedPrimaries {
      * Those whose host answers again while their agent does not. Empty unless etcd agrees with {@code state} on the
      * primary: an orchestrator that is behind the journal could kill one that is primary again.
      */
-    public static List<InstanceId> toBeFenced(ClusterState state, Observations observations) {
+    public static List<InstanceId> toBeFenced(ClusterState state, Observations observed) {
         if (state.paused() || state.change().isPresent()) {
             return List.of();
         }
         return state.leader()
-                .filter(leader -> observations.isHeldBy(leader.instance())
-                        && observations.recordedEpoch().equals(leader.epoch()))
+                .filter(leader -> observed.isHeldBy(leader.instance())
+                        && observed.recordedEpoch().equals(leader.epoch()))
                 .map(leader -> state.instances().keySet().stream()
-                        .filter(id -> !id.equals(leader.instance()) && mayStillWrite(observations.node(id), leader))
+                        .filter(id -> !id.equals(leader.instance()) && mayStillWrite(observed.node(id), leader))
                         .toList())
                 .orElse(List.of());
     }

@@ -26,18 +26,18 @@ public final class WalProgress {
 
     /** For how long there has been none. The time before this decider began counts once it has watched enough, if the primary's agent accounts for it. */
     static Duration absentFor(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
-        var primary = observations.node(leader.instance());
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
+        var primary = observed.node(leader.instance());
         // Its agent reports that commits hang only after they have hung for that long.
         var healthy = primary.report().filter(AgentReport::commitsHang).isPresent()
                 ? primary.lastHealthyAt().map(at -> at.minus(timings.tolerance()))
                 : primary.lastHealthyAt();
-        var moved = state.instances().keySet().stream().flatMap(id -> observations.node(id).changes().walAt().stream());
+        var moved = state.instances().keySet().stream().flatMap(id -> observed.node(id).changes().walAt().stream());
         var watched = primary.changes()
                 .walAt()
-                .filter(_ -> primary.reportedAfter(observations.startedAt())
-                        && hasWatchedEnough(state, observations, timings, now))
-                .orElse(observations.startedAt());
+                .filter(_ -> primary.reportedAfter(observed.startedAt())
+                        && hasWatchedEnough(state, observed, timings, now))
+                .orElse(observed.startedAt());
         var last = Stream.of(moved, healthy.stream(), Stream.of(watched, leader.since()))
                 .flatMap(moments -> moments)
                 .max(Comparator.naturalOrder())
@@ -47,8 +47,8 @@ public final class WalProgress {
 
     /** One failed probe is no hang. An earlier decider's suspicion replaces the watch, if every standby shows where its WAL ends. */
     private static boolean hasWatchedEnough(
-            ClusterState state, Observations observations, Timings timings, Instant now) {
-        if (!now.isBefore(observations.startedAt().plus(timings.tolerance()))) {
+            ClusterState state, Observations observed, Timings timings, Instant now) {
+        if (!now.isBefore(observed.startedAt().plus(timings.tolerance()))) {
             return true;
         }
         return state.suspicion()
@@ -56,8 +56,8 @@ public final class WalProgress {
                         .isPresent()
                 && state.instances().keySet().stream()
                         .filter(id -> !state.isLedBy(id))
-                        .map(observations::node)
-                        .allMatch(standby -> standby.reportedAfter(observations.startedAt())
+                        .map(observed::node)
+                        .allMatch(standby -> standby.reportedAfter(observed.startedAt())
                                 && standby.postgres()
                                         .flatMap(PostgresReport::position)
                                         .isPresent());
@@ -65,8 +65,8 @@ public final class WalProgress {
 
     /** Whether there has been none for so long that the primary has to be replaced to keep {@code pg_rto}. */
     static boolean isHung(
-            ClusterState state, Leadership leader, Observations observations, Timings timings, Instant now) {
-        return absentFor(state, leader, observations, timings, now).compareTo(timings.stall()) >= 0;
+            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
+        return absentFor(state, leader, observed, timings, now).compareTo(timings.stall()) >= 0;
     }
 
     /** Why a primary whose host answers is not replaced yet. */

@@ -15,20 +15,20 @@ import java.util.TreeSet;
  * How far the WAL positions that members report can be relied on (docs/storage.md). A position says that WAL was once written, not that it can
  * be read; and a member that has lost the end of its WAL reports less than it has acknowledged.
  */
-record WalTrust(ClusterState state, Observations observations) {
+record WalTrust(ClusterState state, Observations observed) {
 
     /** The longest incomplete record that a restart may take off a position without that counting as a loss. */
     private static final long SPLIT_RECORD_BYTES = 256 << 10;
 
     /** Why {@code id} may lack WAL that it has acknowledged. */
     Optional<String> damage(InstanceId id) {
-        return observations
+        return observed
                 .node(id)
                 .storage()
                 .damage()
                 .map(WalDamage::sentence)
                 .or(() -> lost(id).map(had -> "it has lost WAL: it had %s and now reports %s"
-                        .formatted(had, observations.node(id).position().orElseThrow())));
+                        .formatted(had, observed.node(id).position().orElseThrow())));
     }
 
     /** Why {@code id} is not promoted where nothing may be lost. */
@@ -38,10 +38,10 @@ record WalTrust(ClusterState state, Observations observations) {
 
     /** Set if it has no complete data directory of this cluster, and so none of the WAL that it has acknowledged. */
     Optional<String> missingData(InstanceId id) {
-        if (observations.node(id).isOfAnotherSystem(state)) {
+        if (observed.node(id).isOfAnotherSystem(state)) {
             return Optional.of("its data directory has a different system identifier");
         }
-        return observations
+        return observed
                 .node(id)
                 .postgres()
                 .filter(server -> switch (server.state()) {
@@ -55,7 +55,7 @@ record WalTrust(ClusterState state, Observations observations) {
 
     /** Set if its WAL is not the primary's, so that their positions cannot be compared. */
     Optional<String> divergence(InstanceId id) {
-        return observations
+        return observed
                 .node(id)
                 .storage()
                 .kept()
@@ -64,7 +64,7 @@ record WalTrust(ClusterState state, Observations observations) {
 
     /** The position on the primary's timeline that {@code id} has reported before and is now behind. */
     Optional<WalPosition> lost(InstanceId id) {
-        var node = observations.node(id);
+        var node = observed.node(id);
         return node.changes()
                 .highest()
                 .filter(had -> !state.isStandby() && isOnPrimaryTimeline(had))
@@ -76,7 +76,7 @@ record WalTrust(ClusterState state, Observations observations) {
 
     private boolean isOnPrimaryTimeline(WalPosition position) {
         return state.leader()
-                .map(leader -> PrimaryTimeline.applyTo(leader, state, observations))
+                .map(leader -> PrimaryTimeline.applyTo(leader, state, observed))
                 .filter(leader -> leader.timeline().equals(position.timeline()))
                 .isPresent();
     }
@@ -89,11 +89,11 @@ record WalTrust(ClusterState state, Observations observations) {
 
     /** Whether the position of the stopped {@code primary} is the end of all that it wrote. It is not if a standby has received more. */
     boolean isEndOfWal(InstanceId primary) {
-        var end = observations.node(primary).postgres().flatMap(ReportChanges::endOf);
+        var end = observed.node(primary).postgres().flatMap(ReportChanges::endOf);
         return end.isPresent()
                 && damage(primary).isEmpty()
                 && state.instances().keySet().stream()
-                        .flatMap(id -> observations.node(id).postgres().flatMap(ReportChanges::endOf).stream())
+                        .flatMap(id -> observed.node(id).postgres().flatMap(ReportChanges::endOf).stream())
                         .noneMatch(other -> isOnPrimaryTimeline(other)
                                 && end.get().isBehind(other)
                                 && !mayBeSameRecord(end.get(), other));
@@ -110,14 +110,14 @@ record WalTrust(ClusterState state, Observations observations) {
     }
 
     private boolean isCovered(InstanceId damaged, SortedSet<InstanceId> standbys) {
-        var received = observations.node(damaged).postgres().flatMap(ReportChanges::endOf);
+        var received = observed.node(damaged).postgres().flatMap(ReportChanges::endOf);
         return received.isPresent()
                 && lost(damaged).isEmpty()
                 && missingData(damaged).isEmpty()
                 && standbys.stream()
                         .filter(id -> objection(id).isEmpty()
                                 && HostEligibility.of(state, id).asCandidate().mayBePromoted())
-                        .flatMap(id -> observations.node(id).postgres().flatMap(ReportChanges::endOf).stream())
+                        .flatMap(id -> observed.node(id).postgres().flatMap(ReportChanges::endOf).stream())
                         .anyMatch(sound -> !sound.isBehind(received.get()));
     }
 }

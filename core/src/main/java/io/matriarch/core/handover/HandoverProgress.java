@@ -73,14 +73,14 @@ public final class HandoverProgress {
 
     private final ClusterState state;
     private final Handover handover;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
 
     /** Only for a state with a handover. */
-    public HandoverProgress(ClusterState state, Observations observations, Instant now) {
+    public HandoverProgress(ClusterState state, Observations observed, Instant now) {
         this.state = state;
         this.handover = state.handover().orElseThrow();
-        this.observations = observations;
+        this.observed = observed;
         this.now = now;
     }
 
@@ -94,7 +94,7 @@ public final class HandoverProgress {
             case STOP_AGENTS, RESTORE_PATRONI, START_PATRONI, RESUME_PATRONI -> new Next.Perform();
             // The new epoch has to be above the one in etcd.
             case VERIFY ->
-                observations.key() instanceof LeaderKey.Unknown(var why)
+                observed.key() instanceof LeaderKey.Unknown(var why)
                         ? new Next.Persist(withoutEtcd("etcd is unreachable: " + why))
                         : new Next.Perform();
             case START_STANDBY_AGENTS -> await(standbys().map(InstanceState::id), this::whyNotStandby);
@@ -165,7 +165,7 @@ public final class HandoverProgress {
     }
 
     private DecisionContext context() {
-        return DecisionContext.preview(state, observations, now);
+        return DecisionContext.preview(state, observed, now);
     }
 
     private HandoverRecovery recovery() {
@@ -243,7 +243,7 @@ public final class HandoverProgress {
     }
 
     private ClusterEvent adopted(Outcome.Found found) {
-        var epoch = observations.nextAfter(state.epoch());
+        var epoch = observed.nextAfter(state.epoch());
         var others = state.instances().values().stream()
                 .filter(instance -> !instance.id().equals(found.primary()))
                 .toList();
@@ -280,17 +280,17 @@ public final class HandoverProgress {
 
     private Optional<String> whyNotStandby(InstanceId id) {
         // One that has stopped is started when it is moved.
-        var isStopped = observations
+        var isStopped = observed
                 .node(id)
                 .postgres()
                 .filter(PostgresReport::isStopped)
                 .isPresent();
         return unless(
-                id, isStopped || observations.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
+                id, isStopped || observed.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
     }
 
     private Optional<String> whyNotPrimary(InstanceId id) {
-        var serves = observations
+        var serves = observed
                 .node(id)
                 .currentReport()
                 .filter(report -> state.isStandby() ? report.holdsKeyAsStandby() : report.servesWrites())
@@ -302,13 +302,13 @@ public final class HandoverProgress {
     private Optional<String> whyNotMoved(InstanceId id) {
         var isDelayed =
                 state.instance(id).flatMap(instance -> instance.spec().delay()).isPresent();
-        var streams = isDelayed || Streaming.isConfirmed(state, observations, id);
+        var streams = isDelayed || Streaming.isConfirmed(state, observed, id);
         return unless(id, isConfigured(id) && streams, "it is not streaming under its new name");
     }
 
     private Optional<String> whyNotManaged(InstanceId id) {
         var isSettled = state.standbys().isEmpty()
-                || observations
+                || observed
                         .standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
@@ -318,12 +318,12 @@ public final class HandoverProgress {
     }
 
     private Optional<String> whyNotSuspended(InstanceId id) {
-        return unless(id, hasHandsOff(observations.node(id)), "its agent is still working on the server");
+        return unless(id, hasHandsOff(observed.node(id)), "its agent is still working on the server");
     }
 
     private boolean isConfigured(InstanceId id) {
-        return !hasHandsOff(observations.node(id))
-                && observations
+        return !hasHandsOff(observed.node(id))
+                && observed
                         .node(id)
                         .postgres()
                         .flatMap(PostgresReport::parameters)
@@ -340,7 +340,7 @@ public final class HandoverProgress {
 
     /** The obstacle that the agent or its connection reports, or else {@code otherwise}. */
     private Optional<String> unless(InstanceId id, boolean done, String otherwise) {
-        var node = observations.node(id);
+        var node = observed.node(id);
         if (node.contact() instanceof Contact.Detached detached) {
             return Optional.of("its agent is unreachable: " + detached.why());
         }

@@ -74,7 +74,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     }
 
     private boolean hasStoppedStreaming(InstanceId id) {
-        return context.observations()
+        return context.observed()
                 .node(id)
                 .postgres()
                 .filter(server -> server.upstream()
@@ -99,17 +99,17 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
      */
     private List<ClusterEvent> whenPrimaryIsLost() {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var why = primary() + " is unreachable";
         var standbys = state.standbys().standbys();
         // An agent whose takeover never learns that it has the lease exits again.
         var agentHasRun = handover.step() != HandoverStep.START_PRIMARY_AGENT
-                || observations.node(primary()).reportedAfter(handover.startedAt());
-        if (!agentHasRun || !observations.recordedEpoch().equals(state.epoch())) {
+                || observed.node(primary()).reportedAfter(handover.startedAt());
+        if (!agentHasRun || !observed.recordedEpoch().equals(state.epoch())) {
             return List.of();
         }
         var policyCanFence = standbys.isEmpty()
-                || observations
+                || observed
                         .standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
@@ -118,7 +118,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
         }
         if (!LostHosts.isPrimarySilent(context)
                 || standbys.stream()
-                        .anyMatch(id -> observations.node(id).currentReport().isEmpty())
+                        .anyMatch(id -> observed.node(id).currentReport().isEmpty())
                 || mayLackCommits()) {
             return List.of();
         }
@@ -126,10 +126,10 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
         var events = new ArrayList<>(resuming(why));
         events.add(new RevocationStarted(
                 context.ids().next(),
-                observations.nextAfter(state.epoch()),
+                observed.nextAfter(state.epoch()),
                 primary(),
                 StandbyRecord.settled(state.epoch(), new StandbySet(1, standbys)),
-                observations.key().standbys().map(StoredStandbys::revision).orElse(0L),
+                observed.key().standbys().map(StoredStandbys::revision).orElse(0L),
                 "the primary was lost during the adoption",
                 suspected.lastWellAt(),
                 context.now(),
@@ -140,14 +140,14 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
 
     /** A Patroni that is not strict may have committed alone until the agent took over, so before any position that the agent has reported. */
     private boolean mayLackCommits() {
-        var observations = context.observations();
-        var reported = observations
+        var observed = context.observed();
+        var reported = observed
                 .node(primary())
                 .report()
                 .flatMap(report -> report.postgres().position());
         return !SyncPolicy.of(context.state().settings()).strict()
                 && context.state().standbys().standbys().stream()
-                        .flatMap(id -> observations.node(id).postgres().flatMap(PostgresReport::position).stream())
+                        .flatMap(id -> observed.node(id).postgres().flatMap(PostgresReport::position).stream())
                         .noneMatch(
                                 position -> reported.filter(position::isAtLeast).isPresent());
     }
@@ -162,16 +162,16 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
 
     private LeaderSuspected suspected() {
         var leader = context.state().leader().orElseThrow();
-        var observations = context.observations();
-        var condition = LeaderCondition.of(context.state(), leader, observations, context.timings(), context.now());
-        if (observations.node(primary()).contact() instanceof Contact.Detached gone
+        var observed = context.observed();
+        var condition = LeaderCondition.of(context.state(), leader, observed, context.timings(), context.now());
+        if (observed.node(primary()).contact() instanceof Contact.Detached gone
                 && !(condition instanceof LeaderCondition.Unreachable)) {
             // An orchestrator that has just started would still give the primary time.
             condition = new LeaderCondition.Unreachable(
-                    Duration.between(observations.node(primary()).reportedAt().orElse(gone.since()), context.now()),
+                    Duration.between(observed.node(primary()).reportedAt().orElse(gone.since()), context.now()),
                     gone.hostAnswers());
         }
-        var lastHealthyAt = observations
+        var lastHealthyAt = observed
                 .node(primary())
                 .lastHealthyAt()
                 .filter(leader.since()::isBefore)
@@ -180,7 +180,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                 leader.epoch(),
                 primary(),
                 lastHealthyAt,
-                FailoverPolicy.evidenceOf(leader, condition, observations, context.now()),
+                FailoverPolicy.evidenceOf(leader, condition, observed, context.now()),
                 context.now());
     }
 
@@ -233,7 +233,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
 
     /** An agent that has not reported yet may be slow to start, so only a host that does not answer counts then. */
     public boolean isLost(InstanceId id) {
-        var node = context.observations().node(id);
+        var node = context.observed().node(id);
         if (node.reportedAfter(handover.startedAt())) {
             return context.isLost(id);
         }
@@ -256,7 +256,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     }
 
     private boolean isPrimaryStopped() {
-        var node = context.observations().node(primary());
+        var node = context.observed().node(primary());
         return node.reportedAfter(handover.startedAt())
                 && node.currentReport()
                         .filter(report -> report.postgres().isStopped())

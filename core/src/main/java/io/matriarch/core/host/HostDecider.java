@@ -128,7 +128,7 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
                 old.tags(),
                 own);
         if (context.state().isLedBy(instance)
-                && !context.observations().node(instance).isAttached()) {
+                && !context.observed().node(instance).isAttached()) {
             return notReady("its primary %s is unreachable, so there is nothing to clone".formatted(instance));
         }
         var building = begun(
@@ -179,7 +179,7 @@ public record HostDecider(DecisionContext context, CommandDecider decider, Insta
 
     /** An agent of an earlier release would neither stop its server nor let it return. */
     private Optional<Decision> unsurveyed() {
-        var node = context.observations().node(instance);
+        var node = context.observed().node(instance);
         return node.currentReport()
                 .filter(report -> report.postgres().state() == PostgresReport.ServerState.RUNNING
                         && node.storage().integrityOrNone().software().isEmpty()

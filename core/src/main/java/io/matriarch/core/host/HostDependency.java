@@ -60,7 +60,7 @@ record HostDependency(DecisionContext context, InstanceState member) {
         return state.isQuorum()
                 && (state.standbys().standbys().contains(member.id())
                         || state.leader()
-                                .flatMap(leader -> context.observations().standbysOf(leader.epoch()))
+                                .flatMap(leader -> context.observed().standbysOf(leader.epoch()))
                                 .filter(stored -> stored.record().inForce().equals(List.of(state.standbys())))
                                 .isEmpty());
     }
@@ -78,11 +78,11 @@ record HostDependency(DecisionContext context, InstanceState member) {
                 && other.membership() == Membership.JOINED
                 && other.task().isEmpty()
                 && !other.hostOrNone().phase().isOutOfService()
-                && Streaming.isConfirmed(context.state(), context.observations(), id);
+                && Streaming.isConfirmed(context.state(), context.observed(), id);
     }
 
     private boolean isPromotable(InstanceId id) {
-        var node = context.observations().node(id);
+        var node = context.observed().node(id);
         return HostEligibility.of(context.state(), id).asSynchronous().mayBePromoted()
                 && node.storage().damage().isEmpty()
                 && node.currentReport().filter(AgentReport::cannotBePromoted).isEmpty();

@@ -49,7 +49,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     /** Records a change of a host's software. It comes before all other decisions, which depend on it. */
     public static Optional<ClusterEvent> software(DecisionContext context) {
         for (var member : context.state().instances().values()) {
-            var found = context.observations().node(member.id()).currentReport().flatMap(report -> unrecorded(member, report));
+            var found = context.observed().node(member.id()).currentReport().flatMap(report -> unrecorded(member, report));
             if (found.isPresent()) {
                 return Optional.of(new HostSoftwareChanged(member.id(), found.get(), context.now()));
             }
@@ -185,7 +185,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     }
 
     private boolean hasStopped() {
-        var node = context.observations().node(member.id());
+        var node = context.observed().node(member.id());
         return node.currentReport().isPresent()
                 ? LostHosts.isStoppedWithoutKey(node)
                 : work.order().job().isEmpty() && context.isLost(member.id());
@@ -213,7 +213,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     /** Whether it streams, has caught up, has its slots, and has reported its software. */
     private boolean isReady(InstanceState one) {
         var state = context.state();
-        var node = context.observations().node(one.id());
+        var node = context.observed().node(one.id());
         if (!ClusterCondition.hasStablePrimary(state)
                 || node.currentReport().filter(HostProgress::servesClients).isEmpty()
                 || node.storage().integrityOrNone().software().isEmpty()) {
@@ -223,11 +223,11 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
             return true;
         }
         var server = node.postgres().orElseThrow();
-        var primary = context.observations()
+        var primary = context.observed()
                 .node(state.leader().orElseThrow().instance())
                 .postgres();
         return one.membership() == Membership.JOINED
-                && StandbyCondition.isAsDeclared(state, context.observations(), one)
+                && StandbyCondition.isAsDeclared(state, context.observed(), one)
                 && (!one.spec().mayBePromoted()
                         || StandbyCondition.delay(state, one).isPresent()
                         || primary.filter(other -> server.userSlots()
@@ -302,7 +302,7 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     static List<ClusterEvent> changed(DecisionContext context, InstanceState member, HostWork next) {
         var host = member.hostOrNone();
         var event = new HostWorkChanged(member.id(), next, context.now());
-        var node = context.observations().node(member.id());
+        var node = context.observed().node(member.id());
         var isUnsurveyed = host.phase().isWithin(Phase.DRAINED, Phase.RETURNING)
                 && !next.phase().isOutOfService()
                 && !context.state().isLedBy(member.id())

@@ -30,20 +30,20 @@ public final class HealthProgress {
 
     public static List<ClusterEvent> events(DecisionContext context) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
-            DiskFullSwitchover.space(observations.node(instance.id()))
+            DiskFullSwitchover.space(observed.node(instance.id()))
                     .ifPresent(space -> space.steps().stream()
                             .filter(step -> instance.lastDiskStep()
                                     .map(step.at()::isAfter)
                                     .orElse(true))
                             .forEach(step -> events.add(new DiskStageReached(instance.id(), step, now))));
-            observations
+            observed
                     .node(instance.id())
                     .currentReport()
-                    .filter(report -> hasLasted(observations.node(instance.id()), wait(state, report), now))
+                    .filter(report -> hasLasted(observed.node(instance.id()), wait(state, report), now))
                     .filter(report -> !isRecorded(report, instance))
                     .map(HealthProgress::condition)
                     .ifPresent(condition -> events.add(new InstanceHealthChanged(instance.id(), condition, now)));

@@ -22,7 +22,7 @@ public final class RebuildProgress {
         var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : context.state().instances().values()) {
-            var reported = context.observations()
+            var reported = context.observed()
                     .node(instance.id())
                     .currentReport()
                     .flatMap(AgentReport::storage)

@@ -49,11 +49,11 @@ public record RemovalOperation(DecisionContext context, Removal removal) impleme
 
     @Override
     public Progress progress() {
-        var unreachable = context.members(id -> !context.observations().node(id).isAttached());
+        var unreachable = context.members(id -> !context.observed().node(id).isAttached());
         var waitsFor = "every agent to stop PostgreSQL" + (removal.deleteData() ? " and delete its data" : "");
         var failures = context.state().instances().keySet().stream()
                 .flatMap(member -> context
-                        .observations()
+                        .observed()
                         .node(member)
                         .report()
                         .flatMap(report -> report.outcomeOf(id()))

@@ -19,15 +19,15 @@ public final class RemovalProgress {
 
     public static Reaction react(DecisionContext context) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
         var removal = state.removal().orElseThrow();
-        if (JournalGap.needsInventory(state, observations)) {
+        if (JournalGap.needsInventory(state, observed)) {
             // Nothing is sent to the agents: what runs on these hosts may be a later cluster of the same name.
             return Reaction.of(new ClusterRemoved(removal.operation(), false, now));
         }
         var done =
-                state.instances().keySet().stream().allMatch(id -> mayBeRemoved(removal, observations.node(id), now));
+                state.instances().keySet().stream().allMatch(id -> mayBeRemoved(removal, observed.node(id), now));
         return done
                 ? Reaction.of(new ClusterRemoved(removal.operation(), removal.deleteData(), Optional.of(true), now))
                 : Reaction.none();

@@ -22,14 +22,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Decides removals, restarts, reinits, backups and restores. */
-public record TaskDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+public record TaskDecider(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
 
     public Decision removeInstance(ClusterCommand.RemoveInstance command) {
         if (state.isLedBy(command.instance())) {
             return new Decision.Refused(new Refusal.LeadsTheCluster(command.instance()));
         }
 
-        if (command.deleteData() && !observations.node(command.instance()).isAttached()) {
+        if (command.deleteData() && !observed.node(command.instance()).isAttached()) {
 
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
@@ -113,7 +113,7 @@ public record TaskDecider(ClusterState state, Observations observations, Instant
                 .filter(id -> state.instance(id)
                         .filter(instance -> instance.spec().role().mayBePromoted())
                         .isPresent())
-                .filter(id -> observations
+                .filter(id -> observed
                         .node(id)
                         .currentReport()
                         .flatMap(AgentReport::archive)
@@ -125,7 +125,7 @@ public record TaskDecider(ClusterState state, Observations observations, Instant
 
     public Decision reinit(InstanceId id) {
         var keepsWal =
-                state.isStandby() && observations.node(id).storage().kept().isPresent();
+                state.isStandby() && observed.node(id).storage().kept().isPresent();
         return state.isLedBy(id) && !keepsWal
                 ? new Decision.Refused(new Refusal.LeadsTheCluster(id))
                 : startTask(id, TaskKind.REINIT);

@@ -99,18 +99,18 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
 
     private String waitsFor() {
         var isRestored = task.kind() == TaskKind.RESTORE
-                && context.observations()
+                && context.observed()
                         .node(instance)
                         .report()
                         .flatMap(report -> report.outcomeOf(id()))
                         .isPresent();
-        return isRestored && context.observations().key() instanceof LeaderKey.Unknown(var why)
+        return isRestored && context.observed().key() instanceof LeaderKey.Unknown(var why)
                 ? "etcd, because %s needs the leader key to start on the restored data: %s".formatted(instance, why)
                 : "%s to finish the %s%s"
                         .formatted(
                                 instance,
                                 task.kind().word(),
-                                context.observations()
+                                context.observed()
                                         .node(instance)
                                         .report()
                                         .flatMap(AgentReport::activity)
@@ -133,7 +133,7 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
 
     /** An unreachable primary may be working. If it is not, the failover ends its task. */
     private boolean awaitsAgent() {
-        return !context.observations().node(instance).isAttached()
+        return !context.observed().node(instance).isAttached()
                 && !context.state().isLedBy(instance);
     }
 
@@ -141,7 +141,7 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
         return context.deadline(
                 Collections.max(List.of(
                         task.startedAt(),
-                        context.observations().node(instance).contact().since())),
+                        context.observed().node(instance).contact().since())),
                 AGENT_TIMEOUT);
     }
 
@@ -171,7 +171,7 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
         return context.state()
                 .leader()
                 .flatMap(
-                        leader -> context.observations().node(leader.instance()).currentReport())
+                        leader -> context.observed().node(leader.instance()).currentReport())
                 .filter(AgentReport::commitsWait)
                 .isPresent();
     }
@@ -191,7 +191,7 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
                 && state.change().isEmpty()) {
             return false;
         }
-        return context.observations()
+        return context.observed()
                 .standbysOf(state.leader().get().epoch())
                 .map(stored -> stored.record().inForce().stream()
                         .anyMatch(set -> set.standbys().contains(standby)))
@@ -212,7 +212,7 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
     /** Completes an overdue removal. The agent is retired, so the server must not be able to accept writes. */
     @Override
     public Optional<Ending> force() {
-        var isHarmless = context.observations()
+        var isHarmless = context.observed()
                 .node(instance)
                 .currentReport()
                 .filter(report ->

@@ -25,15 +25,15 @@ public final class TaskProgress {
 
     public static List<ClusterEvent> events(DecisionContext context, Predicate<InstanceTask> which) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (instance.task().filter(which).isPresent()) {
                 events.addAll(
                         instance.task().get().kind() == TaskKind.RESTORE
-                                ? RestoreProgress.events(state, observations, instance, now)
-                                : progress(instance, instance.task().get(), observations.node(instance.id()), now));
+                                ? RestoreProgress.events(state, observed, instance, now)
+                                : progress(instance, instance.task().get(), observed.node(instance.id()), now));
             }
         }
         return events;

@@ -39,11 +39,11 @@ public record DrillHistory(ClusterState state) {
                 .backups()
                 .map(BackupSpec::repositories)
                 .orElse(1);
-        int turn = last().map(drill -> 2 * (drill.repository() - 1)
+        int position = last().map(drill -> 2 * (drill.repository() - 1)
                         + (drill.oldest() ? 1 : 0)
                         + (drill.result().passed() ? 1 : 0))
                 .orElse(0);
         return new SideJob.Drill(
-                turn % 2 == 1, turn / 2 % repositories + 1, declared().assertions());
+                position % 2 == 1, position / 2 % repositories + 1, declared().assertions());
     }
 }

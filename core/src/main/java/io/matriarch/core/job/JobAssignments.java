@@ -44,7 +44,7 @@ public final class JobAssignments {
                 .isPresent();
         var primary = state.leader()
                 .map(leader ->
-                        context.observations().node(leader.instance()).storage().integrityOrNone())
+                        context.observed().node(leader.instance()).storage().integrityOrNone())
                 .orElse(IntegrityReport.NONE);
         var damaged = primary.archive().map(ArchiveHealth::damagedBackups).orElse(List.of());
         var orders = new TreeMap<InstanceId, JobOrders>();
@@ -61,7 +61,7 @@ public final class JobAssignments {
                     damaged.stream()
                             .filter(backup -> backup.isOf(id) && !state.isLedBy(id))
                             .toList());
-            var reported = context.observations().node(id).storage().integrityOrNone();
+            var reported = context.observed().node(id).storage().integrityOrNone();
             if (!wanted.equals(JobOrders.NONE)
                     || !reported.jobs().isEmpty()
                     || !reported.prepared().isEmpty()) {

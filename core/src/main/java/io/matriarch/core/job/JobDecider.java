@@ -51,7 +51,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     /** The hosts for a copy, the best first: running and undelayed standbys without a job, among them those that are never promoted; the primary last. */
     public static List<InstanceId> hosts(DecisionContext context) {
         return context.state().instances().values().stream()
-                .filter(member -> context.observations().node(member.id()).isAttached())
+                .filter(member -> context.observed().node(member.id()).isAttached())
                 .sorted(Comparator.comparing(
                                 (InstanceState member) -> context.state().isLedBy(member.id()))
                         .thenComparing(member ->
@@ -94,7 +94,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
             return Optional.of("none of its instances is running and reachable");
         }
         var host = targets.getFirst();
-        if (!context.observations().node(host).isAttached()) {
+        if (!context.observed().node(host).isAttached()) {
             return Optional.of("the agent of %s is unreachable".formatted(host));
         }
         return switch (command.work()) {
@@ -153,7 +153,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     /** The agent checks again, with the backup that it has chosen and its WAL. */
     private Optional<String> lackOfSpace(InstanceId host) {
         var bytes = likelyBackup(host).map(ArchiveReport.Backup::bytes).orElse(0L);
-        return context.observations()
+        return context.observed()
                 .node(host)
                 .postgres()
                 .flatMap(server -> server.supplies().dataDisk())
@@ -219,7 +219,7 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     }
 
     private static boolean runsOn(DecisionContext context, InstanceId id) {
-        return context.observations()
+        return context.observed()
                 .node(id)
                 .currentReport()
                 .filter(report -> report.postgres().state() == PostgresReport.ServerState.RUNNING)
@@ -231,6 +231,6 @@ public record JobDecider(DecisionContext context, ClusterCommand.StartJob comman
     }
 
     private Optional<ArchiveReport> archiveOn(InstanceId id) {
-        return context.observations().node(id).currentReport().flatMap(AgentReport::archive);
+        return context.observed().node(id).currentReport().flatMap(AgentReport::archive);
     }
 }

@@ -91,13 +91,13 @@ public record JobOperation(DecisionContext context, IntegrityState.RunningJob ru
         var since = running.job().startedAt();
         if (running.open().isPresent()) {
             return new Progress(
-                    context.observations().node(host()).isAttached() ? "open" : "unreachable",
+                    context.observed().node(host()).isAttached() ? "open" : "unreachable",
                     since,
                     "the end of its TTL",
                     running.open().get().expiresAt(),
                     "it is dropped");
         }
-        if (!context.observations().node(host()).isAttached()) {
+        if (!context.observed().node(host()).isAttached()) {
             return new Progress("unreachable", since, "the agent of " + host(), agentDeadline(), "it fails");
         }
         var percent = status().flatMap(JobStatus::recovered)
@@ -118,12 +118,12 @@ public record JobOperation(DecisionContext context, IntegrityState.RunningJob ru
         return context.deadline(
                 Collections.max(List.of(
                         running.job().startedAt(),
-                        context.observations().node(host()).contact().since())),
+                        context.observed().node(host()).contact().since())),
                 AGENT_TIMEOUT);
     }
 
     private Optional<JobStatus> status() {
-        return context.observations().node(host()).storage().integrityOrNone().job(id());
+        return context.observed().node(host()).storage().integrityOrNone().job(id());
     }
 
     /** What its agent's report or the time makes of it. An open branch outlasts the absence of its agent. */
@@ -144,7 +144,7 @@ public record JobOperation(DecisionContext context, IntegrityState.RunningJob ru
             return Optional.of(new JobEnded(id(), host(), kind(), result.get(), false, now));
         }
         var isLost = running.open().isEmpty()
-                && !context.observations().node(host()).isAttached()
+                && !context.observed().node(host()).isAttached()
                 && !now.isBefore(agentDeadline());
         return isLost
                 ? Optional.of(aborted(

@@ -53,7 +53,7 @@ public record EarlierData(FoundCluster found) {
         var unknown = isInEtcd()
                 ? found.silent().stream()
                         .filter(claim.orElseThrow().instance()::equals)
-                        .filter(id -> !found.observations().isHeldBy(id) && !hadSyncStandbys(claim.orElseThrow()))
+                        .filter(id -> !found.observed().isHeldBy(id) && !hadSyncStandbys(claim.orElseThrow()))
                         .toList()
                 : found.silent();
         return unknown.isEmpty() ? Optional.empty() : Optional.of(waitingFor(unknown, "a later history"));
@@ -123,7 +123,7 @@ public record EarlierData(FoundCluster found) {
 
     /** The holder of the leader key, if it may be accepting writes and cannot be told to stop. */
     Optional<String> unreachableHolder() {
-        return found.observations().key() instanceof LeaderKey.Held held
+        return found.observed().key() instanceof LeaderKey.Held held
                         && found.member(held.holder()).flatMap(found::report).isEmpty()
                 ? Optional.of(held.holder())
                 : Optional.empty();
@@ -155,7 +155,7 @@ public record EarlierData(FoundCluster found) {
     private Claim inNewEpoch(InstanceId id, int skipped) {
         return new Claim(
                 id,
-                new Epoch(JournalGap.highestEpoch(found.state(), found.observations())
+                new Epoch(JournalGap.highestEpoch(found.state(), found.observed())
                                 .value()
                         + skipped));
     }

@@ -43,7 +43,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A cluster as etcd and its agents show it, without regard to the roles in the inventory. Builds {@link ClusterAdopted}. */
-public record FoundCluster(ClusterState state, Observations observations, Instant now) {
+public record FoundCluster(ClusterState state, Observations observed, Instant now) {
 
     /** A promotion writes a history file for each number that it skips. */
     private static final int MOST_SKIPPED_TIMELINES = 100;
@@ -54,7 +54,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
     /** The claim of the highest epoch; etcd's on a tie. An agent or the journal is ahead of etcd only where etcd has lost data. */
     Optional<Claim> leader() {
         var recorded =
-                JournalGap.lastHolder(observations).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
+                JournalGap.lastHolder(observed).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
         var reported = reports()
                 .flatMap(report -> report.heldEpoch().map(epoch -> new Claim(report.instance(), epoch)).stream());
         var journaled = state.leader().map(leader -> new Claim(leader.instance(), leader.epoch()));
@@ -73,7 +73,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
      */
     private Stream<LastLeader> remembered() {
         var isServing = state.leader()
-                .filter(leader -> observations.isHeldBy(leader.instance()) && !isUnconfirmed(leader.instance()))
+                .filter(leader -> observed.isHeldBy(leader.instance()) && !isUnconfirmed(leader.instance()))
                 .flatMap(leader -> report(leader.instance()))
                 .filter(report -> report.postgres().isWritable())
                 .flatMap(AgentReport::heldEpoch)
@@ -105,7 +105,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
     /** An instance that is not a member, and was primary after {@code epoch}. */
     Optional<String> lastLeaderOutside(Epoch epoch) {
         return Stream.concat(
-                        JournalGap.lastHolder(observations).filter(_ -> epoch.isBefore(epochInEtcd())).stream(),
+                        JournalGap.lastHolder(observed).filter(_ -> epoch.isBefore(epochInEtcd())).stream(),
                         lastLeaders()
                                 .filter(last -> epoch.isBefore(last.epoch()))
                                 .map(last -> last.instance().value()))
@@ -127,7 +127,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
     }
 
     Epoch epochInEtcd() {
-        return switch (observations.key()) {
+        return switch (observed.key()) {
             case LeaderKey.Held held -> held.epoch();
             case LeaderKey.Absent absent -> absent.epoch();
             case LeaderKey.Unknown _ -> Epoch.NONE;
@@ -136,7 +136,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     /** The agent's report, once it has inspected its server. */
     Optional<AgentReport> report(InstanceId id) {
-        return observations
+        return observed
                 .node(id)
                 .currentReport()
                 .filter(report -> report.postgres().state() != ServerState.UNKNOWN
@@ -175,7 +175,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     /** @param isForced whether an operator has consented to go on without members that may have later data */
     ClusterAdopted adopted(Claim leader, SystemIdentifier system, Timeline timeline, boolean isForced) {
-        var newer = JournalGap.newerConfiguration(state, observations);
+        var newer = JournalGap.newerConfiguration(state, observed);
         var last = lastLeaders()
                 .filter(known -> known.givenUp().system().equals(system)
                         && !leader.epoch().isBefore(known.epoch()))
@@ -237,7 +237,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
     }
 
     private Epoch highestEpoch(Claim leader) {
-        return Collections.max(List.of(JournalGap.highestEpoch(state, observations), leader.epoch()));
+        return Collections.max(List.of(JournalGap.highestEpoch(state, observed), leader.epoch()));
     }
 
     /**
@@ -303,7 +303,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     /** Without a set in etcd, commits wait as after a failover: for the standbys on its timeline, else the reachable members, else all. */
     private StandbySet nextStandbys(Claim leader, SystemIdentifier system, Timeline timeline) {
-        if (observations.standbysOf(leader.epoch()).isPresent()) {
+        if (observed.standbysOf(leader.epoch()).isPresent()) {
             return standbys(leader);
         }
         var others = state.instances().values().stream()
@@ -324,7 +324,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     StandbySet standbys(Claim leader) {
         var members = state.instances().keySet();
-        return observations
+        return observed
                 .standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
                 .map(set -> members.containsAll(set.standbys())
@@ -365,25 +365,25 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
 
     /** The clock that issued a configuration may have been ahead of this one. */
     private Optional<Instant> replacesUntil() {
-        var issuedAt = JournalGap.newerConfiguration(state, observations).map(NewerConfiguration::issuedAt);
+        var issuedAt = JournalGap.newerConfiguration(state, observed).map(NewerConfiguration::issuedAt);
         return Optional.of(issuedAt.filter(now::isBefore).orElse(now))
-                .filter(_ -> JournalGap.needsInventory(state, observations));
+                .filter(_ -> JournalGap.needsInventory(state, observed));
     }
 
     private List<Evidence> evidence() {
         var evidence = new ArrayList<Evidence>();
         evidence.add(
-                new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(observations), state.epoch(), now));
-        switch (observations.key()) {
+                new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(observed), state.epoch(), now));
+        switch (observed.key()) {
             case LeaderKey.Held held -> evidence.add(new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now));
             case LeaderKey.Absent absent -> evidence.add(new Evidence.LeaderKeyAbsent(absent.revision(), now));
             case LeaderKey.Unknown _ -> {}
         }
         state.instances().keySet().forEach(id -> evidence.add(evidenceOf(id)));
-        JournalGap.newerConfiguration(state, observations).map(this::evidenceOf).ifPresent(evidence::add);
-        observations
+        JournalGap.newerConfiguration(state, observed).map(this::evidenceOf).ifPresent(evidence::add);
+        observed
                 .applied()
-                .filter(_ -> JournalGap.needsInventory(state, observations))
+                .filter(_ -> JournalGap.needsInventory(state, observed))
                 .ifPresent(applied -> evidence.add(new Evidence.InventoryApplied(applied.at())));
         return evidence;
     }
@@ -393,7 +393,7 @@ public record FoundCluster(ClusterState state, Observations observations, Instan
     }
 
     private Evidence evidenceOf(InstanceId id) {
-        var lastSeenAt = observations.node(id).reportedAt().orElse(observations.startedAt());
+        var lastSeenAt = observed.node(id).reportedAt().orElse(observed.startedAt());
         var report = report(id);
         if (report.isEmpty()) {
             return new Evidence.AgentUnreachable(id, Duration.between(lastSeenAt, now), now);

@@ -17,15 +17,15 @@ public final class JournalGap {
     private JournalGap() {}
 
     /** Whether nothing may be decided from {@code state} until the cluster is adopted. */
-    public static boolean exists(ClusterState state, Observations observations) {
-        return isProven(state, observations)
-                || (observations.key() instanceof LeaderKey.Absent && lacksWitness(state, observations));
+    public static boolean exists(ClusterState state, Observations observed) {
+        return isProven(state, observed)
+                || (observed.key() instanceof LeaderKey.Absent && lacksWitness(state, observed));
     }
 
-    static boolean isProven(ClusterState state, Observations observations) {
-        return needsInventory(state, observations)
-                || state.epoch().isBefore(highestEpoch(state, observations))
-                || hasEarlierData(state, observations);
+    static boolean isProven(ClusterState state, Observations observed) {
+        return needsInventory(state, observed)
+                || state.epoch().isBefore(highestEpoch(state, observed))
+                || hasEarlierData(state, observed);
     }
 
     /**
@@ -33,17 +33,17 @@ public final class JournalGap {
      * Without an epoch from etcd only the members can tell, so their reports are awaited. That wait is bounded while
      * etcd does not answer and the primary runs.
      */
-    public static boolean doubtsLeader(ClusterState state, Observations observations, Instant now) {
-        if (state.epoch().isBefore(highestEpoch(state, observations))
-                || (lacksWitness(state, observations)
-                        && (observations.key() instanceof LeaderKey.Absent || !isLeaderRunning(state, observations)))) {
+    public static boolean doubtsLeader(ClusterState state, Observations observed, Instant now) {
+        if (state.epoch().isBefore(highestEpoch(state, observed))
+                || (lacksWitness(state, observed)
+                        && (observed.key() instanceof LeaderKey.Absent || !isLeaderRunning(state, observed)))) {
             return true;
         }
-        return observations.recordedEpoch().equals(Epoch.NONE)
+        return observed.recordedEpoch().equals(Epoch.NONE)
                 && state.leader().isPresent()
                 && state.instances().keySet().stream()
-                        .anyMatch(id -> observations.node(id).report().isEmpty())
-                && observations
+                        .anyMatch(id -> observed.node(id).report().isEmpty())
+                && observed
                         .attachedSince()
                         .filter(first -> !now.isBefore(
                                 first.plus(Timings.of(state.settings()).tolerance())))
@@ -55,12 +55,12 @@ public final class JournalGap {
      * primary that this orchestrator has chosen needs no witness, nor one that is yet to receive its epoch, as after
      * {@code failover --force}.
      */
-    private static boolean lacksWitness(ClusterState state, Observations observations) {
-        return observations.recordedEpoch().equals(Epoch.NONE)
+    private static boolean lacksWitness(ClusterState state, Observations observed) {
+        return observed.recordedEpoch().equals(Epoch.NONE)
                 && state.handover().isEmpty()
                 && state.leader()
-                        .filter(leader -> leader.since().isBefore(observations.startedAt()))
-                        .filter(leader -> observations
+                        .filter(leader -> leader.since().isBefore(observed.startedAt()))
+                        .filter(leader -> observed
                                 .node(leader.instance())
                                 .report()
                                 .filter(report -> !report.accepted().equals(Epoch.NONE)
@@ -69,20 +69,20 @@ public final class JournalGap {
                         .isPresent()
                 && state.instances().values().stream()
                         .anyMatch(member -> !state.isLedBy(member.id())
-                                && observations.node(member.id()).report().isEmpty());
+                                && observed.node(member.id()).report().isEmpty());
     }
 
-    private static boolean isLeaderRunning(ClusterState state, Observations observations) {
+    private static boolean isLeaderRunning(ClusterState state, Observations observed) {
         return state.leader()
-                .flatMap(leader -> observations.node(leader.instance()).postgres())
+                .flatMap(leader -> observed.node(leader.instance()).postgres())
                 .filter(server -> server.state() == PostgresReport.ServerState.RUNNING)
                 .isPresent();
     }
 
-    private static boolean hasEarlierData(ClusterState state, Observations observations) {
+    private static boolean hasEarlierData(ClusterState state, Observations observed) {
         return EarlierData.concerns(state)
                 && state.instances().keySet().stream()
-                        .anyMatch(id -> observations
+                        .anyMatch(id -> observed
                                 .node(id)
                                 .currentReport()
                                 .flatMap(report -> report.postgres().system())
@@ -90,14 +90,14 @@ public final class JournalGap {
     }
 
     /** Whether the declaration is outdated too, which only {@code apply} can repair. */
-    public static boolean needsInventory(ClusterState state, Observations observations) {
-        return state.isOutdated() || newerConfiguration(state, observations).isPresent();
+    public static boolean needsInventory(ClusterState state, Observations observed) {
+        return state.isOutdated() || newerConfiguration(state, observed).isPresent();
     }
 
     /** The newest configuration on the hosts that this journal has neither issued nor replaced. */
-    static Optional<NewerConfiguration> newerConfiguration(ClusterState state, Observations observations) {
+    static Optional<NewerConfiguration> newerConfiguration(ClusterState state, Observations observed) {
         var newest = Optional.<NewerConfiguration>empty();
-        for (var node : observations.nodes().values()) {
+        for (var node : observed.nodes().values()) {
             var found = node.report().flatMap(AgentReport::newerConfiguration);
             if (found.isPresent()
                     && state.replacesUntil().filter(found.get()::isReplacedBy).isEmpty()
@@ -111,10 +111,10 @@ public final class JournalGap {
     }
 
     /** The highest epoch of the journal, etcd and the agents. An epoch is in the journal before it is anywhere else. */
-    static Epoch highestEpoch(ClusterState state, Observations observations) {
+    static Epoch highestEpoch(ClusterState state, Observations observed) {
         var highest =
-                state.epoch().isBefore(observations.recordedEpoch()) ? observations.recordedEpoch() : state.epoch();
-        for (var node : observations.nodes().values()) {
+                state.epoch().isBefore(observed.recordedEpoch()) ? observed.recordedEpoch() : state.epoch();
+        for (var node : observed.nodes().values()) {
             var accepted = node.report().map(AgentReport::accepted).orElse(Epoch.NONE);
             highest = highest.isBefore(accepted) ? accepted : highest;
         }
@@ -122,8 +122,8 @@ public final class JournalGap {
     }
 
     /** The member that acquired the last epoch in etcd, whether or not it still holds the leader key. */
-    public static Optional<String> lastHolder(Observations observations) {
-        return switch (observations.key()) {
+    public static Optional<String> lastHolder(Observations observed) {
+        return switch (observed.key()) {
             case LeaderKey.Held held -> Optional.of(held.holder());
             case LeaderKey.Absent absent -> absent.lastHolder();
             case LeaderKey.Unknown _ -> Optional.empty();

@@ -52,22 +52,22 @@ public final class JournalRecovery {
     }
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final FoundCluster found;
     private final EarlierData earlier;
 
-    private JournalRecovery(ClusterState state, Observations observations, Instant now) {
+    private JournalRecovery(ClusterState state, Observations observed, Instant now) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.now = now;
-        this.found = new FoundCluster(state, observations, now);
+        this.found = new FoundCluster(state, observed, now);
         this.earlier = new EarlierData(found);
     }
 
     /** What takes the place of all other reactions; empty where the journal can be relied on. */
-    public static Optional<Reaction> react(ClusterState state, Observations observations, Instant now) {
-        return switch (step(state, observations, now)) {
+    public static Optional<Reaction> react(ClusterState state, Observations observed, Instant now) {
+        return switch (step(state, observed, now)) {
             case Step.NotNeeded _ -> Optional.empty();
             case Step.Wait _ -> Optional.of(new Reaction(List.of(), Collections.emptySortedSet()));
             case Step.Persist(var events) -> Optional.of(new Reaction(events, new TreeSet<>()));
@@ -75,13 +75,13 @@ public final class JournalRecovery {
     }
 
     /** Why the cluster is not managed now, for people; empty where it is. */
-    public static Optional<String> obstacle(ClusterState state, Observations observations, Instant now) {
-        var what = !JournalGap.isProven(state, observations)
+    public static Optional<String> obstacle(ClusterState state, Observations observed, Instant now) {
+        var what = !JournalGap.isProven(state, observed)
                 ? "etcd has lost its data, so nothing confirms the journal"
                 : state.leader().isPresent() || state.isOutdated()
                         ? "the journal is older than the cluster"
                         : "a cluster of this name has run before";
-        return switch (step(state, observations, now)) {
+        return switch (step(state, observed, now)) {
             case Step.NotNeeded _ -> Optional.empty();
             case Step.Wait(var reason) -> Optional.of(what + ": " + reason);
             case Step.Persist _ -> Optional.of(what + ": adopting it");
@@ -89,10 +89,10 @@ public final class JournalRecovery {
     }
 
     /** Why a cluster without data is not bootstrapped yet, once that has taken long; empty otherwise. */
-    public static Optional<String> beforeBootstrap(ClusterState state, Observations observations, Instant now) {
+    public static Optional<String> beforeBootstrap(ClusterState state, Observations observed, Instant now) {
         return Optional.of(state)
                 .filter(EarlierData::concerns)
-                .map(_ -> new JournalRecovery(state, observations, now))
+                .map(_ -> new JournalRecovery(state, observed, now))
                 .filter(progress -> !progress.found.silent().isEmpty() && progress.hasWaitedForReports())
                 .map(progress -> progress.earlier.waitingFor(progress.found.silent(), DATA));
     }
@@ -103,7 +103,7 @@ public final class JournalRecovery {
      */
     public static Decision force(DecisionContext context, ClusterCommand.Failover consent) {
         var state = context.state();
-        var progress = new JournalRecovery(state, context.observations(), context.now());
+        var progress = new JournalRecovery(state, context.observed(), context.now());
         return switch (progress.step(Optional.of(consent))) {
             case Step.Persist(var events)
             when events.getFirst() instanceof ClusterAdopted -> new Decision.Accepted(Optional.empty(), events);
@@ -129,22 +129,22 @@ public final class JournalRecovery {
         return new Decision.Refused(new Refusal.NotReady(state.name(), why));
     }
 
-    private static Step step(ClusterState state, Observations observations, Instant now) {
-        return state.lifecycle() == Lifecycle.MANAGED && JournalGap.exists(state, observations)
-                ? new JournalRecovery(state, observations, now).step(Optional.empty())
+    private static Step step(ClusterState state, Observations observed, Instant now) {
+        return state.lifecycle() == Lifecycle.MANAGED && JournalGap.exists(state, observed)
+                ? new JournalRecovery(state, observed, now).step(Optional.empty())
                 : new Step.NotNeeded();
     }
 
     private Step step(Optional<ClusterCommand.Failover> consent) {
-        var newer = JournalGap.newerConfiguration(state, observations);
+        var newer = JournalGap.newerConfiguration(state, observed);
         if (newer.isPresent() && !state.isOutdated()) {
             return persist(new JournalOutdated(List.of(found.evidenceOf(newer.get())), now));
         }
-        if (state.isOutdated() && observations.applied().isEmpty()) {
+        if (state.isOutdated() && observed.applied().isEmpty()) {
             return new Step.Wait(
                     "automatic failover is suspended until you run `matriarch apply` with the current inventory");
         }
-        if (observations.key() instanceof LeaderKey.Unknown(var why)) {
+        if (observed.key() instanceof LeaderKey.Unknown(var why)) {
             return new Step.Wait("waiting for etcd: " + why);
         }
         var silent = found.silent();
@@ -204,7 +204,7 @@ public final class JournalRecovery {
     /** Counted from the first connection, or from when an instance was last added. */
     private boolean hasWaitedForReports() {
         var since = Stream.concat(
-                        observations.attachedSince().stream(),
+                        observed.attachedSince().stream(),
                         state.instances().values().stream().map(InstanceState::since))
                 .max(Comparator.naturalOrder())
                 .orElse(now);
@@ -214,7 +214,7 @@ public final class JournalRecovery {
     /** An instance is dropped only if neither the hosts nor the inventory know it: it was removed after the journal's last event. */
     private List<ClusterEvent> membershipChanges(NewerConfiguration newer) {
         var declared =
-                observations.applied().map(Observations.Applied::instances).orElse(List.of());
+                observed.applied().map(Observations.Applied::instances).orElse(List.of());
         var events = new ArrayList<ClusterEvent>();
         for (var id : state.instances().keySet()) {
             if (!declared.contains(id) && Member.of(id, newer.members()).isEmpty()) {
@@ -247,9 +247,9 @@ public final class JournalRecovery {
     }
 
     private Step adopt(FoundCluster.Claim leader, boolean isForced) {
-        var holder = JournalGap.lastHolder(observations)
+        var holder = JournalGap.lastHolder(observed)
                 .filter(name -> found.member(name).isEmpty());
-        if (holder.isPresent() && observations.key() instanceof LeaderKey.Held) {
+        if (holder.isPresent() && observed.key() instanceof LeaderKey.Held) {
             return new Step.Wait("the leader key is held by %s, which is not in the inventory".formatted(holder.get()));
         }
         var systems = found.systems(leader.instance());
@@ -278,7 +278,7 @@ public final class JournalRecovery {
                 .findFirst()
                 .map(primary -> new BootstrapStarted(
                         context.ids().next(),
-                        context.observations().nextAfter(context.state().epoch()),
+                        context.observed().nextAfter(context.state().epoch()),
                         primary.id(),
                         context.now()));
     }

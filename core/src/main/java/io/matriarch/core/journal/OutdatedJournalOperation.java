@@ -27,7 +27,7 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
     public static Stream<OutdatedJournalOperation> in(DecisionContext context) {
         return ClusterCondition.suspendsFailover(context.state())
                 ? Stream.empty()
-                : JournalRecovery.obstacle(context.state(), context.observations(), context.now()).stream()
+                : JournalRecovery.obstacle(context.state(), context.observed(), context.now()).stream()
                         .map(why -> new OutdatedJournalOperation(context, why));
     }
 
@@ -58,7 +58,7 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
 
     @Override
     public Progress progress() {
-        var since = context.observations().startedAt();
+        var since = context.observed().startedAt();
         return new Progress(
                 "comparing",
                 since,
@@ -74,7 +74,7 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
 
     @Override
     public Optional<Ending> force() {
-        var running = context.members(id -> context.observations()
+        var running = context.members(id -> context.observed()
                 .node(id)
                 .postgres()
                 .filter(server -> !server.isStopped())

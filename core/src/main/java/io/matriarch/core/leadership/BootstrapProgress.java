@@ -16,17 +16,17 @@ final class BootstrapProgress implements ChangeProgress {
     private static final Duration EXPECTED_BOOTSTRAP = Duration.ofHours(1);
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final LeadershipChange.Bootstrap change;
     private final CandidateProgress candidate;
 
-    BootstrapProgress(ClusterState state, Observations observations, Instant now, LeadershipChange.Bootstrap change) {
+    BootstrapProgress(ClusterState state, Observations observed, Instant now, LeadershipChange.Bootstrap change) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.now = now;
         this.change = change;
-        this.candidate = new CandidateProgress(state, observations, now, change);
+        this.candidate = new CandidateProgress(state, observed, now, change);
     }
 
     /**
@@ -59,9 +59,9 @@ final class BootstrapProgress implements ChangeProgress {
                                             .isPresent())))
                     : Reaction.none();
         }
-        return change.epoch().isBefore(observations.recordedEpoch())
+        return change.epoch().isBefore(observed.recordedEpoch())
                 ? Reaction.of(new BootstrapStarted(
-                        change.operation(), observations.recordedEpoch().next(), change.to(), now))
+                        change.operation(), observed.recordedEpoch().next(), change.to(), now))
                 : Reaction.none();
     }
 

@@ -27,15 +27,15 @@ final class CandidateProgress {
     private static final int ATTEMPTS_PER_ROUND = 4;
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final LeadershipChange change;
     private final InstanceId candidate;
 
-    CandidateProgress(ClusterState state, Observations observations, Instant now, LeadershipChange change) {
+    CandidateProgress(ClusterState state, Observations observed, Instant now, LeadershipChange change) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = Timings.of(state.settings());
         this.now = now;
         this.change = change;
@@ -54,7 +54,7 @@ final class CandidateProgress {
      * not answered since counts too, because it may have accepted some.
      */
     Optional<AgentReport> promotedReport() {
-        var node = observations.node(candidate);
+        var node = observed.node(candidate);
         return node.report()
                 .filter(report -> node.isAttached())
                 .filter(report ->
@@ -76,13 +76,13 @@ final class CandidateProgress {
             return Optional.of(
                     "%s, the candidate of an aborted failover, has acquired the leader key".formatted(other.get()));
         }
-        var unreadable = CandidateReplay.failure(state, observations, change);
-        if (unreadable.isPresent() || CandidateReplay.advances(state, observations, change, now)) {
+        var unreadable = CandidateReplay.failure(state, observed, change);
+        if (unreadable.isPresent() || CandidateReplay.advances(state, observed, change, now)) {
             return unreadable;
         }
-        var node = observations.node(candidate);
-        var holds = observations.isHeldBy(candidate);
-        if (holds && (hasJustConnected(node) || !observations.reportsNoWrites(candidate, timings.silence(), now))) {
+        var node = observed.node(candidate);
+        var holds = observed.isHeldBy(candidate);
+        if (holds && (hasJustConnected(node) || !observed.reportsNoWrites(candidate, timings.silence(), now))) {
             return Optional.empty();
         }
         if (now.isBefore(deadline)) {
@@ -94,16 +94,16 @@ final class CandidateProgress {
 
     /** The time without an orchestrator does not count. */
     Instant phaseStart() {
-        return later(change.lastStepAt(), observations.startedAt());
+        return later(change.lastStepAt(), observed.startedAt());
     }
 
     Instant promotionDeadline(Instant since) {
-        var start = observations.node(candidate).isAttached() ? later(since, observations.keySince()) : since;
+        var start = observed.node(candidate).isAttached() ? later(since, observed.keySince()) : since;
         return start.plus(promotionTimeout());
     }
 
     private Duration promotionTimeout() {
-        var usual = observations.isHeldBy(candidate)
+        var usual = observed.isHeldBy(candidate)
                 ? timings.promotion().plus(timings.restart())
                 : mayKeyBeTaken() ? timings.promotion().plus(timings.lease().ttl()) : timings.promotion();
         return usual.multipliedBy(timeoutFactor());
@@ -114,10 +114,10 @@ final class CandidateProgress {
      * primary lacks, so it counts as promoted, and the failover policy handles its absence next.
      */
     private boolean mayBePromotedUnreported() {
-        var node = observations.node(candidate);
-        var since = later(node.contact().since(), later(observations.startedAt(), change.startedAt()));
+        var node = observed.node(candidate);
+        var since = later(node.contact().since(), later(observed.startedAt(), change.startedAt()));
         return !node.isAttached()
-                && observations.recordedEpoch().equals(change.epoch())
+                && observed.recordedEpoch().equals(change.epoch())
                 && !now.isBefore(since.plus(timings.silence()));
     }
 
@@ -130,7 +130,7 @@ final class CandidateProgress {
         return Stream.concat(
                         state.leader().map(Leadership::timeline).stream(),
                         state.instances().keySet().stream()
-                                .flatMap(id -> observations
+                                .flatMap(id -> observed
                                         .node(id)
                                         .postgres()
                                         .flatMap(PostgresReport::timeline)
@@ -170,13 +170,13 @@ final class CandidateProgress {
      * the candidate lacks.
      */
     private Optional<InstanceId> otherKeyHolder() {
-        return FailoverPolicy.laterKeyHolder(state, observations)
+        return FailoverPolicy.laterKeyHolder(state, observed)
                 .filter(holder -> !holder.equals(candidate))
-                .filter(holder -> !observations.reportsNoWrites(holder, timings.silence(), now));
+                .filter(holder -> !observed.reportsNoWrites(holder, timings.silence(), now));
     }
 
     private boolean mayKeyBeTaken() {
-        return switch (observations.key()) {
+        return switch (observed.key()) {
             case LeaderKey.Held held -> !held.holder().equals(candidate.value());
             case LeaderKey.Absent _ -> false;
             case LeaderKey.Unknown _ -> true;

@@ -26,9 +26,9 @@ public final class CandidateReplay {
     }
 
     /** Why the candidate cannot get there. Its agent reports damage only after it has asked the other members for that WAL. */
-    static Optional<String> failure(ClusterState state, Observations observations, LeadershipChange change) {
+    static Optional<String> failure(ClusterState state, Observations observed, LeadershipChange change) {
         var required = required(state, change);
-        return storage(observations, change)
+        return storage(observed, change)
                 .flatMap(StorageReport::damage)
                 .filter(_ -> !state.isStandby() && !isRestore(change))
                 .filter(damage -> required.isEmpty()
@@ -48,15 +48,15 @@ public final class CandidateReplay {
     }
 
     /** Whether the candidate is slow rather than stuck. */
-    static boolean advances(ClusterState state, Observations observations, LeadershipChange change, Instant now) {
-        return storage(observations, change).filter(StorageReport::replaying).isPresent()
-                && observations
+    static boolean advances(ClusterState state, Observations observed, LeadershipChange change, Instant now) {
+        return storage(observed, change).filter(StorageReport::replaying).isPresent()
+                && observed
                         .node(change.subject())
                         .reportedAfter(now.minus(Timings.of(state.settings()).tolerance()));
     }
 
-    private static Optional<StorageReport> storage(Observations observations, LeadershipChange change) {
-        return observations
+    private static Optional<StorageReport> storage(Observations observed, LeadershipChange change) {
+        return observed
                 .node(change.subject())
                 .currentReport()
                 .filter(word -> word.accepted().equals(change.epoch()))
@@ -68,7 +68,7 @@ public final class CandidateReplay {
      * copy the candidate's damage over the WAL that can repair it. After half of the candidate's time it is told anyway: if replay hangs for
      * another reason, it needs the candidate's WAL to be promoted instead.
      */
-    static boolean holdsBack(ClusterState state, Observations observations, InstanceId id, Instant now) {
+    static boolean holdsBack(ClusterState state, Observations observed, InstanceId id, Instant now) {
         return state.isQuorum()
                 && !state.isLedBy(id)
                 && state.change()
@@ -76,7 +76,7 @@ public final class CandidateReplay {
                         .filter(change -> now.isBefore(change.lastStepAt()
                                 .plus(Timings.of(state.settings()).promotion().dividedBy(2))))
                         .filter(change -> required(state, change)
-                                .filter(end -> !hasReplayed(observations, change, end))
+                                .filter(end -> !hasReplayed(observed, change, end))
                                 .isPresent())
                         .isPresent();
     }
@@ -88,8 +88,8 @@ public final class CandidateReplay {
     }
 
     /** A running standby acquires the leader key only after its replay, which ends short of a position inside a record. */
-    private static boolean hasReplayed(Observations observations, LeadershipChange change, Lsn end) {
-        var candidate = observations.node(change.subject());
+    private static boolean hasReplayed(Observations observed, LeadershipChange change, Lsn end) {
+        var candidate = observed.node(change.subject());
         return candidate
                         .postgres()
                         .filter(server -> server.mayBeWritable()
@@ -99,6 +99,6 @@ public final class CandidateReplay {
                         .isPresent()
                 || (WalPosition.maySplitRecord(end)
                         && candidate.isRunningStandby()
-                        && observations.isHeldBy(change.subject()));
+                        && observed.isHeldBy(change.subject()));
     }
 }

@@ -10,12 +10,12 @@ import java.time.Instant;
 /** The state machine of one change of primary: its next events, by what the agents report, and its timeout. */
 public sealed interface ChangeProgress permits BootstrapProgress, DetachProgress, FailoverProgress, SwitchoverProgress {
 
-    static ChangeProgress of(ClusterState state, Observations observations, Instant now, LeadershipChange change) {
+    static ChangeProgress of(ClusterState state, Observations observed, Instant now, LeadershipChange change) {
         return switch (change) {
-            case LeadershipChange.Bootstrap bootstrap -> new BootstrapProgress(state, observations, now, bootstrap);
-            case LeadershipChange.Revocation revocation -> new DetachProgress(state, observations, now, revocation);
-            case LeadershipChange.Failover failover -> new FailoverProgress(state, observations, now, failover);
-            case LeadershipChange.Switchover switchover -> new SwitchoverProgress(state, observations, now, switchover);
+            case LeadershipChange.Bootstrap bootstrap -> new BootstrapProgress(state, observed, now, bootstrap);
+            case LeadershipChange.Revocation revocation -> new DetachProgress(state, observed, now, revocation);
+            case LeadershipChange.Failover failover -> new FailoverProgress(state, observed, now, failover);
+            case LeadershipChange.Switchover switchover -> new SwitchoverProgress(state, observed, now, switchover);
         };
     }
 
@@ -35,16 +35,16 @@ public sealed interface ChangeProgress permits BootstrapProgress, DetachProgress
     }
 
     /** As {@link #maySendAssignments()}, and true without a change of primary. */
-    static boolean maySendAssignments(ClusterState state, Observations observations, Instant now) {
+    static boolean maySendAssignments(ClusterState state, Observations observed, Instant now) {
         return state.change()
-                .map(change -> of(state, observations, now, change).maySendAssignments())
+                .map(change -> of(state, observed, now, change).maySendAssignments())
                 .orElse(true);
     }
 
     /** Whether {@code id} keeps its last assignment for now. */
-    static boolean isHeldBack(ClusterState state, Observations observations, InstanceId id, Instant now) {
+    static boolean isHeldBack(ClusterState state, Observations observed, InstanceId id, Instant now) {
         return (state.change().orElse(null) instanceof LeadershipChange.Failover failover
-                        && new FailoverProgress(state, observations, now, failover).awaitsOldPrimaryReport(id))
-                || CandidateReplay.holdsBack(state, observations, id, now);
+                        && new FailoverProgress(state, observed, now, failover).awaitsOldPrimaryReport(id))
+                || CandidateReplay.holdsBack(state, observed, id, now);
     }
 }

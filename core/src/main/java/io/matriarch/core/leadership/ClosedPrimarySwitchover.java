@@ -33,11 +33,11 @@ public final class ClosedPrimarySwitchover {
 
     public static List<ClusterEvent> events(DecisionContext context, CommandDecider decider, Leadership leader) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
         var witnesses = new TreeMap<InstanceId, ClosedPrimary>();
         for (var id : state.instances().keySet()) {
-            var report = observations.node(id).currentReport().filter(word -> streamsFrom(state, leader, word));
+            var report = observed.node(id).currentReport().filter(word -> streamsFrom(state, leader, word));
             var closed = report.flatMap(word -> ClosedPrimary.in(Condition.in(word), leader.instance()));
             if (report.isPresent() && closed.isEmpty()) {
                 return List.of();

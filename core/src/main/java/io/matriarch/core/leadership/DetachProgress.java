@@ -17,14 +17,14 @@ import java.util.Optional;
 final class DetachProgress implements ChangeProgress {
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final LeadershipChange.Revocation change;
 
-    DetachProgress(ClusterState state, Observations observations, Instant now, LeadershipChange.Revocation change) {
+    DetachProgress(ClusterState state, Observations observed, Instant now, LeadershipChange.Revocation change) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = Timings.of(state.settings());
         this.now = now;
         this.change = change;
@@ -36,22 +36,22 @@ final class DetachProgress implements ChangeProgress {
      */
     @Override
     public Reaction react() {
-        var recorded = observations.key().standbys();
+        var recorded = observed.key().standbys();
         if (recorded.filter(stored -> stored.revision() != change.recordedAt()).isPresent()) {
             return abort("the synchronous standby set in etcd has changed");
         }
         if (isRecovered() && servesUnaware()) {
             return abort("%s accepts writes again and has not received the new epoch".formatted(change.from()));
         }
-        var detached = new DetachedStandbys(state, change.from(), observations, change.epoch());
+        var detached = new DetachedStandbys(state, change.from(), observed, change.epoch());
         if (detached.awaitsOthers(change, now)) {
             return Reaction.none();
         }
         var best = detached.best(change.standbys());
         if (best.isPresent()) {
-            return Reaction.of(new FailoverDecision(state, observations, now)
+            return Reaction.of(new FailoverDecision(state, observed, now)
                     .afterDetach(change, detached, best.get())
-                    .decidedOn(RecordedInputs.of(state, observations, Optional.empty())));
+                    .decidedOn(RecordedInputs.of(state, observed, Optional.empty())));
         }
         if (detached.hasOldPrimaryStopped(change.standbys()) && detached.includeAllReachable()) {
             return abort("%s is reachable again and no standby is eligible for promotion".formatted(change.from()));
@@ -63,31 +63,31 @@ final class DetachProgress implements ChangeProgress {
 
     @Override
     public Instant deadline() {
-        return CandidateProgress.later(change.lastStepAt(), observations.startedAt())
+        return CandidateProgress.later(change.lastStepAt(), observed.startedAt())
                 .plus(timings.promotion());
     }
 
     @Override
     public boolean maySendAssignments() {
         return !isRecovered()
-                || observations.node(change.from()).currentReport().isPresent()
-                || (observations.key() instanceof LeaderKey.Absent)
-                || !now.isBefore(observations.startedAt().plus(timings.silence()));
+                || observed.node(change.from()).currentReport().isPresent()
+                || (observed.key() instanceof LeaderKey.Absent)
+                || !now.isBefore(observed.startedAt().plus(timings.silence()));
     }
 
     /** Whether an earlier orchestrator decided it, and may have died before telling any agent. */
     private boolean isRecovered() {
-        return change.startedAt().isBefore(observations.startedAt());
+        return change.startedAt().isBefore(observed.startedAt());
     }
 
     private boolean servesUnaware() {
-        return observations
+        return observed
                         .node(change.from())
                         .currentReport()
                         .filter(word -> word.servesWrites() && !word.commitsWait())
                         .isPresent()
                 && state.instances().keySet().stream()
-                        .flatMap(id -> observations.node(id).currentReport().stream())
+                        .flatMap(id -> observed.node(id).currentReport().stream())
                         .allMatch(word -> word.accepted().isBefore(change.epoch()));
     }
 

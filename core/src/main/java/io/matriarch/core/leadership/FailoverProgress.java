@@ -17,19 +17,19 @@ import java.util.Optional;
 final class FailoverProgress implements ChangeProgress {
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final LeadershipChange.Failover change;
     private final CandidateProgress candidate;
 
-    FailoverProgress(ClusterState state, Observations observations, Instant now, LeadershipChange.Failover change) {
+    FailoverProgress(ClusterState state, Observations observed, Instant now, LeadershipChange.Failover change) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = Timings.of(state.settings());
         this.now = now;
         this.change = change;
-        this.candidate = new CandidateProgress(state, observations, now, change);
+        this.candidate = new CandidateProgress(state, observed, now, change);
     }
 
     @Override
@@ -37,24 +37,24 @@ final class FailoverProgress implements ChangeProgress {
         var timeline = candidate.promotedTimeline();
         var system = RestoreProgress.systemRestored(state, change, now);
         if (timeline.isPresent()
-                && (system.isEmpty() || observations.node(change.to()).isAttached())) {
-            var promoted = FirstWrite.promoted(state, observations, change, timeline.get(), now);
+                && (system.isEmpty() || observed.node(change.to()).isAttached())) {
+            var promoted = FirstWrite.promoted(state, observed, change, timeline.get(), now);
             return system.map(restored -> Reaction.of(restored, promoted)).orElseGet(() -> Reaction.of(promoted));
         }
         var failure = candidate.failureOf(deadline());
-        var again = Promotion.retry(state, observations, change, failure, now);
+        var again = Promotion.retry(state, observed, change, failure, now);
         if (again.isPresent()) {
             return Reaction.of(again.get());
         }
         var back = primaryToFence().filter(_ -> change.restored().isEmpty()).filter(this::servesAgain);
         return syncSetChange()
-                .or(() -> Promotion.overtaken(state, observations, change))
+                .or(() -> Promotion.overtaken(state, observed, change))
                 .or(() -> back.map("%s accepts writes again and has not received the new epoch"::formatted))
                 .or(() -> primaryToFence()
                         .filter(this::hasRenewedClaim)
                         .map("%s has restarted in the meantime and may have accepted writes"::formatted))
                 .or(() -> recovered().whyCandidateIsBehind())
-                .or(() -> failure.filter(_ -> !Promotion.outlastsItsTimeout(state, observations, change)))
+                .or(() -> failure.filter(_ -> !Promotion.outlastsItsTimeout(state, observed, change)))
                 .map(this::abort)
                 .orElseGet(Reaction::none);
     }
@@ -77,8 +77,8 @@ final class FailoverProgress implements ChangeProgress {
     boolean awaitsOldPrimaryReport(InstanceId id) {
         return primaryToFence()
                 .filter(id::equals)
-                .filter(_ -> state.suspicion().isPresent() && observations.isHeldBy(id))
-                .map(observations::node)
+                .filter(_ -> state.suspicion().isPresent() && observed.isHeldBy(id))
+                .map(observed::node)
                 .filter(node -> node.currentReport().isEmpty())
                 .filter(node -> !node.isAttached()
                         || now.isBefore(node.contact().since().plus(timings.silence())))
@@ -86,7 +86,7 @@ final class FailoverProgress implements ChangeProgress {
     }
 
     private RecoveredFailover recovered() {
-        return new RecoveredFailover(state, observations, timings, now, change, primaryToFence());
+        return new RecoveredFailover(state, observed, timings, now, change, primaryToFence());
     }
 
     /**
@@ -106,9 +106,9 @@ final class FailoverProgress implements ChangeProgress {
      */
     private boolean servesAgain(InstanceId leader) {
         return state.suspicion().isPresent()
-                && observations.isHeldBy(leader)
-                && !FreeSpace.isExhausted(observations.node(leader))
-                && observations
+                && observed.isHeldBy(leader)
+                && !FreeSpace.isExhausted(observed.node(leader))
+                && observed
                         .node(leader)
                         .currentReport()
                         .filter(word -> word.servesWrites() && word.accepted().isBefore(change.epoch()))
@@ -121,14 +121,14 @@ final class FailoverProgress implements ChangeProgress {
      */
     private boolean hasRenewedClaim(InstanceId leader) {
         var isRenewed = change.affirmedAt()
-                .flatMap(then -> observations.affirmedAt().filter(last -> !last.equals(then)))
-                .filter(_ -> observations.recordedEpoch().isBefore(change.epoch()))
+                .flatMap(then -> observed.affirmedAt().filter(last -> !last.equals(then)))
+                .filter(_ -> observed.recordedEpoch().isBefore(change.epoch()))
                 // The claim may be that of the candidate itself, from an aborted attempt.
-                .filter(_ -> !observations.isHeldBy(change.to()))
+                .filter(_ -> !observed.isHeldBy(change.to()))
                 .isPresent();
         return isRenewed
                 && state.suspicion().isPresent()
-                && observations
+                && observed
                         .node(leader)
                         .currentReport()
                         .filter(word ->
@@ -147,8 +147,8 @@ final class FailoverProgress implements ChangeProgress {
      */
     private Optional<String> syncSetChange() {
         return change.revokedAt()
-                .filter(_ -> !observations.isHeldBy(change.to()))
-                .flatMap(basis -> observations.key().standbys().filter(stored -> stored.revision() != basis))
+                .filter(_ -> !observed.isHeldBy(change.to()))
+                .flatMap(basis -> observed.key().standbys().filter(stored -> stored.revision() != basis))
                 .filter(stored -> !stored.record().epoch().equals(change.epoch()))
                 .map(_ -> "the synchronous standby set in etcd changed after the standbys were detached");
     }

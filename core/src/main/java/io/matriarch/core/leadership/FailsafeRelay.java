@@ -25,17 +25,17 @@ import java.util.TreeMap;
 public final class FailsafeRelay {
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final SortedMap<InstanceId, ToAgent> messages = new TreeMap<>();
 
-    private FailsafeRelay(ClusterState state, Observations observations) {
+    private FailsafeRelay(ClusterState state, Observations observed) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
     }
 
     /** The messages to send, by the agents' last reports. */
-    public static SortedMap<InstanceId, ToAgent> messages(ClusterState state, Observations observations) {
-        var appeals = new FailsafeRelay(state, observations);
+    public static SortedMap<InstanceId, ToAgent> messages(ClusterState state, Observations observed) {
+        var appeals = new FailsafeRelay(state, observed);
         for (var id : state.instances().keySet()) {
             var appealOf = appeals.appealOf(id);
             if (appealOf.isPresent()) {
@@ -46,7 +46,7 @@ public final class FailsafeRelay {
     }
 
     private Optional<FailsafeRequest> appealOf(InstanceId instance) {
-        return observations.node(instance).currentReport().flatMap(AgentReport::appeal);
+        return observed.node(instance).currentReport().flatMap(AgentReport::appeal);
     }
 
     private void handle(InstanceId by, FailsafeRequest appeal) {
@@ -62,7 +62,7 @@ public final class FailsafeRelay {
      * its agent knows a later epoch and its server accepts no writes.
      */
     private boolean isVoid(FailsafeRequest appeal) {
-        var leader = observations.node(appeal.leader());
+        var leader = observed.node(appeal.leader());
         return leader.fencedAt().isPresent()
                 || leader.currentReport()
                         .filter(word -> appeal.epoch().isBefore(word.accepted()))
@@ -88,8 +88,8 @@ public final class FailsafeRelay {
      */
     private boolean isAboutToBeReplaced(InstanceId primary) {
         return !state.paused()
-                && observations.key() instanceof LeaderKey.Absent
-                && observations
+                && observed.key() instanceof LeaderKey.Absent
+                && observed
                         .node(primary)
                         .postgres()
                         .filter(FrozenPrimary::isShownBy)
@@ -97,7 +97,7 @@ public final class FailsafeRelay {
                 && state.instances().values().stream()
                         .anyMatch(member ->
                                 !member.id().equals(primary) && member.spec().mayBePromoted())
-                && LossBound.objection(state, state.leader().orElseThrow(), observations)
+                && LossBound.objection(state, state.leader().orElseThrow(), observed)
                         .isEmpty();
     }
 

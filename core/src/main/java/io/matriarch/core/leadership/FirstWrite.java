@@ -27,19 +27,19 @@ public final class FirstWrite {
     /** The event for a candidate that has been promoted. */
     static ClusterEvent promoted(
             ClusterState state,
-            Observations observations,
+            Observations observed,
             LeadershipChange.Failover failover,
             Timeline timeline,
             Instant now) {
-        return state.isStandby() || isAcknowledged(observations, failover)
+        return state.isStandby() || isAcknowledged(observed, failover)
                 ? completed(failover, timeline, now)
                 : new LeaderPromoted(failover.operation(), failover.epoch(), failover.to(), timeline, now);
     }
 
     /** The end of the failover that promoted {@code leader}, once a write has been acknowledged. */
-    public static Optional<ClusterEvent> completion(Leadership leader, Observations observations, Instant now) {
+    public static Optional<ClusterEvent> completion(Leadership leader, Observations observed, Instant now) {
         return leader.unfinished().orElse(null) instanceof LeadershipChange.Failover failover
-                        && isAcknowledged(observations, failover)
+                        && isAcknowledged(observed, failover)
                 ? Optional.of(completed(failover, leader.timeline(), now))
                 : Optional.empty();
     }
@@ -62,8 +62,8 @@ public final class FirstWrite {
                 .orElse(events);
     }
 
-    private static boolean isAcknowledged(Observations observations, LeadershipChange.Failover failover) {
-        return observations
+    private static boolean isAcknowledged(Observations observed, LeadershipChange.Failover failover) {
+        return observed
                 .node(failover.to())
                 .currentReport()
                 .filter(AgentReport::servesWrites)

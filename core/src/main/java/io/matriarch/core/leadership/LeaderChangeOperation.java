@@ -77,7 +77,7 @@ public record LeaderChangeOperation(DecisionContext context, LeadershipChange ch
     }
 
     private Instant deadline() {
-        return ChangeProgress.of(context.state(), context.observations(), context.now(), change)
+        return ChangeProgress.of(context.state(), context.observed(), context.now(), change)
                 .deadline();
     }
 
@@ -88,7 +88,7 @@ public record LeaderChangeOperation(DecisionContext context, LeadershipChange ch
                 waitsFor,
                 deadline(),
                 change instanceof LeadershipChange.Failover failover
-                                && Promotion.outlastsItsTimeout(context.state(), context.observations(), failover)
+                                && Promotion.outlastsItsTimeout(context.state(), context.observed(), failover)
                         ? Progress.OVERDUE
                         : "it is aborted unless it makes progress, and a primary is chosen again");
     }
@@ -113,7 +113,7 @@ public record LeaderChangeOperation(DecisionContext context, LeadershipChange ch
         }
         return OperationEndings.aborted(change, Ending.BY_OPERATOR, context.now())
                 .filter(_ -> abort().isEmpty()
-                        && context.observations().recordedEpoch().isBefore(change.epoch()))
+                        && context.observed().recordedEpoch().isBefore(change.epoch()))
                 .map(event -> withoutPrimary(event)
                         .orElseGet(() -> Ending.atOnce(
                                 "this attempt; there may be no writes until a primary is chosen again"

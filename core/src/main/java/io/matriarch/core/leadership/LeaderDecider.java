@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides the switchovers and failovers that an operator requests. */
-public record LeaderDecider(ClusterState state, Observations observations, Instant now, IdGenerator ids) {
+public record LeaderDecider(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
 
     /** How far behind the candidate of a switchover may be: what is shipped within the shutdown. */
     private static final long SWITCHOVER_LAG_BYTES = 16L << 20;
@@ -48,7 +48,7 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
                     "its leader %s is unhealthy; use `matriarch failover` instead".formatted(leader.instance())));
         }
         if (!state.isStandby()
-                && !new PrimaryLease(new DecisionContext(state, observations, now, ids), leader.instance())
+                && !new PrimaryLease(new DecisionContext(state, observed, now, ids), leader.instance())
                         .isRenewed()) {
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
@@ -58,7 +58,7 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         var ranking = rank(leader, SWITCHOVER_LAG_BYTES, true);
         var chosen = choose(ranking, command.candidate());
         var slots = chosen.or(command::candidate)
-                .flatMap(candidate -> SlotReadiness.objection(state, observations, leader.instance(), candidate));
+                .flatMap(candidate -> SlotReadiness.objection(state, observed, leader.instance(), candidate));
         if (slots.isPresent()) {
             return new Decision.Refused(slots.get());
         }
@@ -69,14 +69,14 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         if (state.isStandby()) {
             return new Decision.Accepted(
                     Optional.of(operation),
-                    List.of(new FailoverDecision(state, observations, now)
+                    List.of(new FailoverDecision(state, observed, now)
                             .standbyLeaderSwitchover(operation, chosen.get(), ranking)));
         }
         return new Decision.Accepted(
                 Optional.of(operation),
                 List.of(new SwitchoverStarted(
                         operation,
-                        observations.nextAfter(state.epoch()),
+                        observed.nextAfter(state.epoch()),
                         leader.instance(),
                         chosen.get(),
                         ranking.choosing(chosen.get()),
@@ -87,7 +87,7 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         if (state.leader().isEmpty()) {
             return Optional.of(new Refusal.NotReady(state.name(), "it has no leader yet"));
         }
-        if (observations.key() instanceof LeaderKey.Unknown(var why)) {
+        if (observed.key() instanceof LeaderKey.Unknown(var why)) {
             return Optional.of(new Refusal.NotReady(
                     state.name(), "etcd is unreachable, so no instance can acquire the leader key: " + why));
         }
@@ -95,17 +95,17 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
     }
 
     private boolean isHealthy(Leadership leader) {
-        return observations.node(leader.instance()).isAttached()
-                && LeaderCondition.of(state, leader, observations, timings(), now) instanceof LeaderCondition.Healthy;
+        return observed.node(leader.instance()).isAttached()
+                && LeaderCondition.of(state, leader, observed, timings(), now) instanceof LeaderCondition.Healthy;
     }
 
     public Decision failover(ClusterCommand.Failover command) {
         if (command.force() && EarlierData.concerns(state)) {
-            return JournalRecovery.force(new DecisionContext(state, observations, now, ids), command);
+            return JournalRecovery.force(new DecisionContext(state, observed, now, ids), command);
         }
         var readable = command.candidate()
                 .filter(id -> command.force() && state.isLedBy(id) && !state.isStandby())
-                .flatMap(id -> observations.node(id).storage().damage())
+                .flatMap(id -> observed.node(id).storage().damage())
                 .flatMap(WalDamage::readable);
         var refusal = refusalOfChange(command.candidate().filter(_ -> readable.isEmpty()));
         if (refusal.isPresent()) {
@@ -113,18 +113,18 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         }
         var leader = state.leader().orElseThrow();
         if (readable.isPresent()) {
-            var forced = new FailoverDecision(state, observations, now)
+            var forced = new FailoverDecision(state, observed, now)
                     .forcedOnDamagedLeader(ids.next(), leader, readable.get(), evidenceOf(leader, command));
             return new Decision.Accepted(Optional.of(forced.operation()), List.of(forced));
         }
         if (state.isQuorum() && !(command.force() && mayOnlyBeForced(leader, command))) {
             return quorumFailover(leader, command);
         }
-        var unfenced = FailoverPolicy.signsOfLife(state, leader, observations, now);
+        var unfenced = FailoverPolicy.signsOfLife(state, leader, observed, now);
         if (unfenced.isPresent()) {
             return new Decision.Refused(new Refusal.Unfenced(leader.instance(), unfenced.get()));
         }
-        var unbounded = LossBound.objection(state, leader, observations).filter(_ -> !command.force());
+        var unbounded = LossBound.objection(state, leader, observed).filter(_ -> !command.force());
         if (unbounded.isPresent()) {
             return new Decision.Refused(new Refusal.NoCandidate(List.of(unbounded.get())));
         }
@@ -137,7 +137,7 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         var operation = ids.next();
         return new Decision.Accepted(
                 Optional.of(operation),
-                List.of(new FailoverDecision(state, observations, now)
+                List.of(new FailoverDecision(state, observed, now)
                         .manual(operation, chosen.get(), ranking, reasonOf(command), evidenceOf(leader, command))));
     }
 
@@ -147,23 +147,23 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
      */
     private boolean mayOnlyBeForced(Leadership leader, ClusterCommand.Failover command) {
         return command.candidate().isPresent()
-                || FailoverPolicy.detachable(state, leader, observations, now).isEmpty();
+                || FailoverPolicy.detachable(state, leader, observed, now).isEmpty();
     }
 
     /** In quorum mode the most advanced detached standby is promoted, which is known only after they have detached. */
     private Decision quorumFailover(Leadership leader, ClusterCommand.Failover command) {
-        var standbys = FailoverPolicy.detachable(state, leader, observations, now);
+        var standbys = FailoverPolicy.detachable(state, leader, observed, now);
         var refusal = command.candidate().flatMap(candidate -> refusalOfCandidate(leader, candidate));
         if (refusal.isPresent() || standbys.isEmpty()) {
             return new Decision.Refused(refusal.orElseGet(() -> new Refusal.NoCandidate(
-                    List.of(FailoverPolicy.quorumExplanation(state, leader, observations, now)))));
+                    List.of(FailoverPolicy.quorumExplanation(state, leader, observed, now)))));
         }
         var operation = ids.next();
         return new Decision.Accepted(
                 Optional.of(operation),
                 List.of(new RevocationStarted(
                         operation,
-                        observations.nextAfter(state.epoch()),
+                        observed.nextAfter(state.epoch()),
                         leader.instance(),
                         standbys.get().record(),
                         standbys.get().revision(),
@@ -184,7 +184,7 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
         if (!ranking.isEligible(candidate)) {
             return Optional.of(noCandidate(ranking, Optional.of(candidate)));
         }
-        var received = observations.node(candidate).position().orElse(Lsn.ZERO);
+        var received = observed.node(candidate).position().orElse(Lsn.ZERO);
         return ranking.verdicts().stream()
                 .filter(other -> other.received()
                         .filter(position -> !received.isAtLeast(position))
@@ -204,7 +204,7 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
                 && !command.force()
                 && state.leader()
                         .filter(leader -> command.candidate().isPresent()
-                                || FailoverPolicy.detachable(state, leader, observations, now)
+                                || FailoverPolicy.detachable(state, leader, observed, now)
                                         .isEmpty())
                         .isPresent();
     }
@@ -214,19 +214,19 @@ public record LeaderDecider(ClusterState state, Observations observations, Insta
     }
 
     private List<Evidence> evidenceOf(Leadership leader, ClusterCommand.Failover command) {
-        var condition = LeaderCondition.of(state, leader, observations, timings(), now);
-        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, observations, now));
+        var condition = LeaderCondition.of(state, leader, observed, timings(), now);
+        var evidence = new ArrayList<>(FailoverPolicy.evidenceOf(leader, condition, observed, now));
         evidence.add(new Evidence.OrderedByOperator(command.force(), now));
         return evidence;
     }
 
     private CandidateRanking rank(Leadership leader, long mayLackBytes, boolean planned) {
         var recently = now.minus(timings().silence());
-        var end = FailoverPolicy.lastKnownEnd(state, observations);
+        var end = FailoverPolicy.lastKnownEnd(state, observed);
         return CandidateRanking.of(
                 state,
                 leader,
-                observations,
+                observed,
                 new CandidateRanking.Requirements(recently, end, mayLackBytes, false, planned));
     }
 

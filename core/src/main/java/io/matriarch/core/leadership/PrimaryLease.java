@@ -19,7 +19,7 @@ public record PrimaryLease(DecisionContext context, InstanceId primary) {
 
     /** Whether half of its lease is left now, even if etcd has not answered since that report. */
     public boolean allowsStop() {
-        return context.observations()
+        return context.observed()
                 .node(primary)
                 .reportedAt()
                 .filter(at -> lasts(Duration.between(at, context.now())))
@@ -29,9 +29,9 @@ public record PrimaryLease(DecisionContext context, InstanceId primary) {
     private boolean lasts(Duration sinceReport) {
         var lease = context.timings().lease();
         var needed = lease.ttl().minus(lease.margin()).dividedBy(2).plus(sinceReport);
-        return context.observations().isHeldBy(primary)
+        return context.observed().isHeldBy(primary)
                 && !needsFailsafeMode()
-                && context.observations()
+                && context.observed()
                         .node(primary)
                         .currentReport()
                         .filter(report -> report.ailment().orElse(null) != AgentReport.HealthCondition.WITHOUT_ETCD)
@@ -41,7 +41,7 @@ public record PrimaryLease(DecisionContext context, InstanceId primary) {
 
     /** Whether it asks for failsafe acknowledgements, which are not forwarded during a change of primary. */
     public boolean needsFailsafeMode() {
-        return context.observations()
+        return context.observed()
                 .node(primary)
                 .currentReport()
                 .flatMap(AgentReport::appeal)

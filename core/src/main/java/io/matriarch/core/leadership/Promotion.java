@@ -32,23 +32,23 @@ public final class Promotion {
 
     public static Optional<PromotionStarted> event(DecisionContext context) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
         var isWanted = state.isStandby()
                 && state.settings().databaseSettings().upstream().isEmpty();
-        if (!isWanted || state.change().isPresent() || observations.key() instanceof LeaderKey.Unknown) {
+        if (!isWanted || state.change().isPresent() || observed.key() instanceof LeaderKey.Unknown) {
             return Optional.empty();
         }
         return state.leader().flatMap(leader -> {
-            var isHealthy = observations.node(leader.instance()).isAttached()
-                    && LeaderCondition.of(state, leader, observations, Timings.of(state.settings()), now)
+            var isHealthy = observed.node(leader.instance()).isAttached()
+                    && LeaderCondition.of(state, leader, observed, Timings.of(state.settings()), now)
                             instanceof LeaderCondition.Healthy;
-            var member = isLost(state, observations, leader.instance(), now)
-                    ? substitute(state, observations, leader.instance(), now)
+            var member = isLost(state, observed, leader.instance(), now)
+                    ? substitute(state, observed, leader.instance(), now)
                     : Optional.of(leader.instance()).filter(_ -> isHealthy);
             return member.map(chosen -> new PromotionStarted(
                     context.ids().next(),
-                    observations.nextAfter(state.epoch()),
+                    observed.nextAfter(state.epoch()),
                     chosen,
                     state.upstream().orElseThrow(),
                     "pg_upstream was removed from the inventory"
@@ -65,21 +65,21 @@ public final class Promotion {
      */
     public static Optional<PromotionStarted> retry(
             ClusterState state,
-            Observations observations,
+            Observations observed,
             LeadershipChange.Failover change,
             Optional<String> failure,
             Instant now) {
         if (change.upstream().isEmpty()) {
             return Optional.empty();
         }
-        var why = isLost(state, observations, change.to(), now)
+        var why = isLost(state, observed, change.to(), now)
                 ? Optional.of("%s is unreachable and has not been promoted".formatted(change.to()))
                 : failure.filter(
-                        _ -> outlastsItsTimeout(state, observations, change) && hasAttemptExpired(state, change, now));
-        return why.flatMap(reason -> substitute(state, observations, change.to(), change.startedAt())
+                        _ -> outlastsItsTimeout(state, observed, change) && hasAttemptExpired(state, change, now));
+        return why.flatMap(reason -> substitute(state, observed, change.to(), change.startedAt())
                 .map(chosen -> new PromotionStarted(
                         change.operation(),
-                        observations.nextAfter(state.epoch()),
+                        observed.nextAfter(state.epoch()),
                         chosen,
                         change.upstream().get(),
                         reason,
@@ -96,42 +96,42 @@ public final class Promotion {
 
     /** Whether an abort would leave writes waiting for the standby leader. The operation goes on then, so that any member that returns is promoted. */
     public static boolean outlastsItsTimeout(
-            ClusterState state, Observations observations, LeadershipChange.Failover change) {
+            ClusterState state, Observations observed, LeadershipChange.Failover change) {
         return change.upstream().isPresent()
                 && state.leader()
-                        .filter(leader -> !hasBegun(leader, observations)
-                                && !observations.node(leader.instance()).isAttached())
+                        .filter(leader -> !hasBegun(leader, observed)
+                                && !observed.node(leader.instance()).isAttached())
                         .isPresent();
     }
 
-    private static boolean isLost(ClusterState state, Observations observations, InstanceId member, Instant now) {
+    private static boolean isLost(ClusterState state, Observations observed, InstanceId member, Instant now) {
         var timings = Timings.of(state.settings());
-        var node = observations.node(member);
+        var node = observed.node(member);
         return !node.isAttached()
                 && !now.isBefore(node.contact().since().plus(timings.silence()))
-                && !now.isBefore(observations.startedAt().plus(timings.promotion()));
+                && !now.isBefore(observed.startedAt().plus(timings.promotion()));
     }
 
     /** A better member that has returned since {@code wanted} is tried, or else the next in the order of their WAL, while etcd shows that no promotion has begun. */
     private static Optional<InstanceId> substitute(
-            ClusterState state, Observations observations, InstanceId wanted, Instant triedSince) {
+            ClusterState state, Observations observed, InstanceId wanted, Instant triedSince) {
         var leader = state.leader().orElseThrow();
-        if (state.paused() || observations.key() instanceof LeaderKey.Unknown || hasBegun(leader, observations)) {
+        if (state.paused() || observed.key() instanceof LeaderKey.Unknown || hasBegun(leader, observed)) {
             return Optional.empty();
         }
         var bar = new CandidateRanking.Requirements(
-                observations.node(wanted).contact().since(),
-                FailoverPolicy.lastKnownEnd(state, observations),
+                observed.node(wanted).contact().since(),
+                FailoverPolicy.lastKnownEnd(state, observed),
                 Long.MAX_VALUE,
                 false,
                 false);
-        var order = bestFirst(CandidateRanking.of(state, leader, observations, bar));
+        var order = bestFirst(CandidateRanking.of(state, leader, observed, bar));
         return order.isEmpty()
                 ? Optional.empty()
                 : order.stream()
                         .takeWhile(id -> !id.equals(wanted))
                         .filter(id -> order.contains(wanted)
-                                && observations.node(id).contact().since().isAfter(triedSince))
+                                && observed.node(id).contact().since().isAfter(triedSince))
                         .findFirst()
                         .or(() -> Optional.of(order.get((order.indexOf(wanted) + 1) % order.size())))
                         .filter(next -> !next.equals(wanted));
@@ -149,8 +149,8 @@ public final class Promotion {
         return order;
     }
 
-    private static boolean hasBegun(Leadership leader, Observations observations) {
-        return leader.epoch().isBefore(observations.recordedEpoch());
+    private static boolean hasBegun(Leadership leader, Observations observed) {
+        return leader.epoch().isBefore(observed.recordedEpoch());
     }
 
     /** The standby leader's epoch, where {@code change} promotes another member in its place. */
@@ -163,10 +163,10 @@ public final class Promotion {
 
     /** Why a substitute will never get the leader key. */
     public static Optional<String> overtaken(
-            ClusterState state, Observations observations, LeadershipChange.Failover change) {
+            ClusterState state, Observations observed, LeadershipChange.Failover change) {
         return replacedEpoch(state, change)
-                .filter(standby -> standby.isBefore(observations.recordedEpoch())
-                        && observations.recordedEpoch().isBefore(change.epoch()))
-                .map(_ -> "the promotion of another member has begun in epoch " + observations.recordedEpoch());
+                .filter(standby -> standby.isBefore(observed.recordedEpoch())
+                        && observed.recordedEpoch().isBefore(change.epoch()))
+                .map(_ -> "the promotion of another member has begun in epoch " + observed.recordedEpoch());
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 record RecoveredFailover(
         ClusterState state,
-        Observations observations,
+        Observations observed,
         Timings timings,
         Instant now,
         LeadershipChange.Failover change,
@@ -39,20 +39,20 @@ record RecoveredFailover(
     }
 
     private boolean hasWaitedForReports() {
-        return !now.isBefore(observations.startedAt().plus(timings.silence()));
+        return !now.isBefore(observed.startedAt().plus(timings.silence()));
     }
 
     /** Whether it was decided before this orchestrator started. */
     private boolean isRecovered() {
-        return !change.startedAt().isAfter(observations.startedAt());
+        return !change.startedAt().isAfter(observed.startedAt());
     }
 
     private boolean hasLostKey(InstanceId leader) {
-        return !(observations.key() instanceof LeaderKey.Unknown) && !observations.isHeldBy(leader);
+        return !(observed.key() instanceof LeaderKey.Unknown) && !observed.isHeldBy(leader);
     }
 
     private boolean isStoppedOrTold(InstanceId leader) {
-        return observations
+        return observed
                 .node(leader)
                 .currentReport()
                 .filter(word -> word.postgres().isStopped() || !word.accepted().isBefore(change.epoch()))
@@ -60,7 +60,7 @@ record RecoveredFailover(
     }
 
     private boolean haveRivalsReported() {
-        return rivals().allMatch(id -> observations.node(id).currentReport().isPresent());
+        return rivals().allMatch(id -> observed.node(id).currentReport().isPresent());
     }
 
     /** The other promotable members, without the old primary. */
@@ -83,8 +83,8 @@ record RecoveredFailover(
     }
 
     private boolean hasCandidateReportedSince(InstanceId rival) {
-        var chosen = observations.node(change.to()).reportedAt();
-        return observations
+        var chosen = observed.node(change.to()).reportedAt();
+        return observed
                 .node(rival)
                 .reportedAt()
                 .filter(at -> chosen.filter(since -> !since.isBefore(at)).isPresent())
@@ -105,7 +105,7 @@ record RecoveredFailover(
 
     /** The server of {@code id}, if it accepts no writes and its agent has not received the change. */
     private Optional<PostgresReport> serverIfUntold(InstanceId id) {
-        return observations
+        return observed
                 .node(id)
                 .currentReport()
                 .filter(word -> word.accepted().isBefore(change.epoch()))

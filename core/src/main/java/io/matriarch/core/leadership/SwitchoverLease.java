@@ -11,19 +11,19 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
 
     /** Why the switchover is aborted while the primary still serves. */
     public Optional<String> obstacle() {
-        var observations = context.observations();
+        var observed = context.observed();
         if (primary().needsFailsafeMode()) {
             return Optional.of(change.from() + " cannot renew its lease in etcd");
         }
-        if (!observations.isHeldBy(change.from())
+        if (!observed.isHeldBy(change.from())
                 && context.hasLasted(
-                        observations.keySince(), context.timings().lease().ttl())) {
+                        observed.keySince(), context.timings().lease().ttl())) {
             return Optional.of(
-                    observations.key() instanceof LeaderKey.Unknown(var why)
+                    observed.key() instanceof LeaderKey.Unknown(var why)
                             ? "etcd is unreachable: " + why
                             : change.from() + " no longer holds the leader key");
         }
-        return observations
+        return observed
                 .node(change.to())
                 .currentReport()
                 .flatMap(AgentReport::ailment)
@@ -42,10 +42,10 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
 
     /** Why the switchover is aborted when the leader key is gone, and the primary has not stopped. */
     public Optional<String> expiry() {
-        if (!(context.observations().key() instanceof LeaderKey.Absent)) {
+        if (!(context.observed().key() instanceof LeaderKey.Absent)) {
             return Optional.empty();
         }
-        var primary = context.observations().node(change.from());
+        var primary = context.observed().node(change.from());
         if (!primary.isAttached()) {
             return Optional.of("the primary became unreachable before its demotion completed");
         }
@@ -58,7 +58,7 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
                 .flatMap(AgentReport::activity)
                 .filter(activity -> activity.what().equals(AgentReport.Activity.FINDING_END_OF_WAL))
                 .isPresent();
-        return readsWal || now.isBefore(context.observations().keySince().plus(silence.multipliedBy(2)))
+        return readsWal || now.isBefore(context.observed().keySince().plus(silence.multipliedBy(2)))
                 ? Optional.empty()
                 : Optional.of("the primary's lease has expired and its PostgreSQL has not exited");
     }

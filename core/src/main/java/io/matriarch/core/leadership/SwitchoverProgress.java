@@ -32,19 +32,19 @@ final class SwitchoverProgress implements ChangeProgress {
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(5);
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final LeadershipChange.Switchover change;
     private final CandidateProgress candidate;
 
-    SwitchoverProgress(ClusterState state, Observations observations, Instant now, LeadershipChange.Switchover change) {
+    SwitchoverProgress(ClusterState state, Observations observed, Instant now, LeadershipChange.Switchover change) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.timings = Timings.of(state.settings());
         this.now = now;
         this.change = change;
-        this.candidate = new CandidateProgress(state, observations, now, change);
+        this.candidate = new CandidateProgress(state, observed, now, change);
     }
 
     @Override
@@ -66,7 +66,7 @@ final class SwitchoverProgress implements ChangeProgress {
     /** The primary serves during its checkpoint, so an abort in this phase interrupts no write. */
     private Reaction onPreparation() {
         var leader = state.leader().orElseThrow();
-        var isHealthy = switch (LeaderCondition.of(state, leader, observations, timings, now)) {
+        var isHealthy = switch (LeaderCondition.of(state, leader, observed, timings, now)) {
             case LeaderCondition.Healthy _, LeaderCondition.Pending _ -> true;
             // A switchover from a full disk loses nothing, and the failover that would follow its abort might.
             case LeaderCondition.Unhealthy unhealthy -> unhealthy.cause() == LeaderCondition.Cause.DISK_FULL;
@@ -80,19 +80,19 @@ final class SwitchoverProgress implements ChangeProgress {
             return abort(withoutEtcd.get());
         }
         var checkpoint =
-                observations.node(change.from()).currentReport().flatMap(word -> word.outcomeOf(change.operation()));
+                observed.node(change.from()).currentReport().flatMap(word -> word.outcomeOf(change.operation()));
         var awaitsCheckpoint = checkpoint.isEmpty() && !drain().cannotCheckpoint();
         if (awaitsCheckpoint || !drain().allowsStop()) {
             // The synchronous set does not change during a switchover.
             if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
-                    && observations
+                    && observed
                             .node(change.from())
                             .currentReport()
                             .filter(report ->
-                                    report.commitsWait() || CommitWait.awaitsFirstStandby(observations, leader))
+                                    report.commitsWait() || CommitWait.awaitsFirstStandby(observed, leader))
                             .isPresent()
                     && state.standbys().standbys().stream()
-                            .anyMatch(id -> !Streaming.isConfirmed(state, observations, id))) {
+                            .anyMatch(id -> !Streaming.isConfirmed(state, observed, id))) {
                 return abort("commits wait for a synchronous standby");
             }
         }
@@ -106,11 +106,11 @@ final class SwitchoverProgress implements ChangeProgress {
         if (failure.isPresent()) {
             return abort("the checkpoint on the primary failed: " + failure.get());
         }
-        var damage = observations.node(change.to()).storage().damage();
+        var damage = observed.node(change.to()).storage().damage();
         if (damage.isPresent()) {
             return abort(change.to() + " has " + damage.get().sentence());
         }
-        if (Streaming.isConfirmedNow(state, observations, change.to(), now)) {
+        if (Streaming.isConfirmedNow(state, observed, change.to(), now)) {
             if (!lease().allowsStop()) {
                 return now.isBefore(deadline())
                         ? Reaction.none()
@@ -125,7 +125,7 @@ final class SwitchoverProgress implements ChangeProgress {
         }
         // A candidate that reconnects, as after a change of the durability mode, is back in a moment. Waiting for it
         // interrupts no write.
-        return MembershipProgress.hasStoppedStreaming(state, observations, observations.node(change.to()), timings, now)
+        return MembershipProgress.hasStoppedStreaming(state, observed, observed.node(change.to()), timings, now)
                         || !now.isBefore(deadline())
                 ? abort(change.to() + " no longer streams from the primary")
                 : Reaction.none();
@@ -136,7 +136,7 @@ final class SwitchoverProgress implements ChangeProgress {
             return abortAfterManualPromotion();
         }
         var since = change.preparedAt().orElse(change.startedAt());
-        var node = observations.node(change.from());
+        var node = observed.node(change.from());
         var end = node.report()
                 .filter(report -> node.reportedAfter(since))
                 .filter(report -> !report.accepted().isBefore(change.epoch()))
@@ -185,9 +185,9 @@ final class SwitchoverProgress implements ChangeProgress {
     private boolean wasPromotedByHand() {
         var leader = state.leader().orElseThrow();
         return !state.isStandby()
-                && !(observations.key() instanceof LeaderKey.Unknown)
-                && observations.recordedEpoch().isBefore(change.epoch())
-                && observations
+                && !(observed.key() instanceof LeaderKey.Unknown)
+                && observed.recordedEpoch().isBefore(change.epoch())
+                && observed
                         .node(change.to())
                         .report()
                         .filter(report -> report.heldEpoch().isEmpty())
@@ -202,11 +202,11 @@ final class SwitchoverProgress implements ChangeProgress {
     }
 
     private Drain drain() {
-        return new Drain(DecisionContext.preview(state, observations, now), change.operation(), change.from());
+        return new Drain(DecisionContext.preview(state, observed, now), change.operation(), change.from());
     }
 
     private SwitchoverLease lease() {
-        return new SwitchoverLease(DecisionContext.preview(state, observations, now), change);
+        return new SwitchoverLease(DecisionContext.preview(state, observed, now), change);
     }
 
     private Reaction abort(String why) {

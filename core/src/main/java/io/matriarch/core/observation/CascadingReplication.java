@@ -37,17 +37,17 @@ public final class CascadingReplication {
      * @param before the instance's last assignment, which stays while the primary or the upstream has no current report
      */
     public static Assignment directUntilUpstreamStreams(
-            ClusterState state, Assignment next, Optional<Assignment> before, Observations observations) {
+            ClusterState state, Assignment next, Optional<Assignment> before, Observations observed) {
         if (!(next instanceof Follow follow) || follow.relay().isEmpty() || state.isStandby()) {
             return next;
         }
         var leader = state.leader().orElseThrow();
         var id = follow.relay().get().instance();
-        var relay = observations.node(id);
+        var relay = observed.node(id);
         var isHeard = relay.currentReport().isPresent()
-                && observations.node(leader.instance()).currentReport().isPresent();
+                && observed.node(leader.instance()).currentReport().isPresent();
         var isDirect = isHeard
-                ? !relay.hasStreamedFrom(leader) && !Streaming.isConfirmed(state, observations, id)
+                ? !relay.hasStreamedFrom(leader) && !Streaming.isConfirmed(state, observed, id)
                 : before.filter(last -> last instanceof Follow told
                                 && told.epoch().equals(follow.epoch())
                                 && told.relay().isEmpty())

@@ -44,8 +44,8 @@ public final class FreeSpace {
      * Whether the disk of {@code leader} is full and every candidate has ample space, so that it does not matter which
      * is promoted.
      */
-    public static boolean isExhaustedOnlyOnPrimary(ClusterState state, InstanceId leader, Observations observations) {
-        if (!isExhausted(observations.node(leader))) {
+    public static boolean isExhaustedOnlyOnPrimary(ClusterState state, InstanceId leader, Observations observed) {
+        if (!isExhausted(observed.node(leader))) {
             return false;
         }
         var successors = state.instances().values().stream()
@@ -53,7 +53,7 @@ public final class FreeSpace {
                         new HostEligibility(state, instance).asCandidate().mayBePromoted())
                 .map(InstanceState::id)
                 .filter(id -> !id.equals(leader))
-                .map(observations::node)
+                .map(observed::node)
                 .filter(node -> node.isAttached() && node.isRunningStandby())
                 .toList();
         return !successors.isEmpty() && successors.stream().allMatch(FreeSpace::isAmple);

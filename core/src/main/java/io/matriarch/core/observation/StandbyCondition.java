@@ -16,18 +16,18 @@ public final class StandbyCondition {
      * Whether a standby streams, or is not expected to. A delayed one may first have to replay its WAL, with its delay,
      * so it is waited for only until it has streamed once.
      */
-    public static boolean isAsDeclared(ClusterState state, Observations observations, InstanceState instance) {
-        return Streaming.isConfirmed(state, observations, instance.id())
-                || isReplayingDelayed(state, observations, instance)
-                || isInArchiveRecovery(state, observations, instance);
+    public static boolean isAsDeclared(ClusterState state, Observations observed, InstanceState instance) {
+        return Streaming.isConfirmed(state, observed, instance.id())
+                || isReplayingDelayed(state, observed, instance)
+                || isInArchiveRecovery(state, observed, instance);
     }
 
     /** Whether it is tagged nostream and runs as a standby of the current primary, with no obstacle. */
-    public static boolean isInArchiveRecovery(ClusterState state, Observations observations, InstanceState instance) {
+    public static boolean isInArchiveRecovery(ClusterState state, Observations observed, InstanceState instance) {
         if (!instance.spec().patroni().nostream()) {
             return false;
         }
-        var node = observations.node(instance.id());
+        var node = observed.node(instance.id());
         return node.isRunningStandby()
                 && node.currentReport()
                         .filter(report -> report.obstacle().isEmpty()
@@ -44,12 +44,12 @@ public final class StandbyCondition {
     }
 
     /** Whether it is delayed, has streamed before, and runs without streaming. */
-    public static boolean isReplayingDelayed(ClusterState state, Observations observations, InstanceState instance) {
-        var node = observations.node(instance.id());
+    public static boolean isReplayingDelayed(ClusterState state, Observations observed, InstanceState instance) {
+        var node = observed.node(instance.id());
         return delay(state, instance).isPresent()
                 && instance.membership() == Membership.JOINED
                 && node.isAttached()
                 && node.isRunningStandby()
-                && !Streaming.isConfirmed(state, observations, instance.id());
+                && !Streaming.isConfirmed(state, observed, instance.id());
     }
 }

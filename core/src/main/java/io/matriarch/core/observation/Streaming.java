@@ -19,24 +19,24 @@ public final class Streaming {
     private Streaming() {}
 
     /** Whether {@code instance} streams from the primary and the primary confirms it, by the last reports. */
-    public static boolean isConfirmed(ClusterState state, Observations observations, InstanceId instance) {
+    public static boolean isConfirmed(ClusterState state, Observations observed, InstanceId instance) {
         if (state.leader().isEmpty() || state.isLedBy(instance)) {
             return false;
         }
-        var leader = observations.node(state.leader().get().instance());
-        return isConfirmed(state, leader, instance, observations.node(instance))
+        var leader = observed.node(state.leader().get().instance());
+        return isConfirmed(state, leader, instance, observed.node(instance))
                 || CascadingReplication.upstreamOf(state, instance)
                         .filter(relay -> isCascaded(
-                                state, leader, observations.node(relay.id()), instance, observations.node(instance)))
+                                state, leader, observed.node(relay.id()), instance, observed.node(instance)))
                         .isPresent();
     }
 
     /** The same, by a recent report of {@code instance}. The last one of a host that has just been lost still says that it streams. */
     public static boolean isConfirmedNow(
-            ClusterState state, Observations observations, InstanceId instance, Instant now) {
+            ClusterState state, Observations observed, InstanceId instance, Instant now) {
         var recently = now.minus(Timings.of(state.settings()).silence().multipliedBy(2));
-        return isConfirmed(state, observations, instance)
-                && observations.node(instance).reportedAfter(recently);
+        return isConfirmed(state, observed, instance)
+                && observed.node(instance).reportedAfter(recently);
     }
 
     /** For a cascading standby: its upstream receives WAL on the primary's timeline, and confirms it. */

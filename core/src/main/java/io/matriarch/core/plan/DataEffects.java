@@ -59,7 +59,7 @@ record DataEffects(PlanDraft plan) {
                 && HostEligibility.of(plan.state(), id).asCandidate().mayBePromoted());
         var mostAdvanced = candidates.stream()
                 .max(Comparator.comparing(id -> plan.before
-                        .observations()
+                        .observed()
                         .node(id)
                         .position()
                         .map(Lsn::value)
@@ -89,7 +89,7 @@ record DataEffects(PlanDraft plan) {
     }
 
     private Stream<String> slots(InstanceId id) {
-        return plan.before.observations().node(id).postgres().stream()
+        return plan.before.observed().node(id).postgres().stream()
                 .flatMap(server -> server.userSlots().ready().stream());
     }
 
@@ -112,10 +112,10 @@ record DataEffects(PlanDraft plan) {
                 "restore to %s in another directory on %s, and make that the primary",
                 asked.sentence(), task.instance());
         plan.clients("the cluster serves during the recovery; then every connection is closed");
-        if (plan.before.observations().key() instanceof LeaderKey.Unknown) {
+        if (plan.before.observed().key() instanceof LeaderKey.Unknown) {
             plan.warn("etcd is unreachable, and the restored data are used only once it answers");
         }
-        if (!plan.before.observations().node(leader.instance()).isAttached()
+        if (!plan.before.observed().node(leader.instance()).isAttached()
                 && !leader.instance().equals(task.instance())) {
             plan.warn(
                     "the agent of %s is unreachable; the restore fails at its end if that primary may still accept writes"

@@ -80,7 +80,7 @@ record MemberEffects(PlanDraft plan) {
                                 .formatted(id)));
         if (plan
                 .before
-                .observations()
+                .observed()
                 .node(id)
                 .postgres()
                 .flatMap(server -> server.supplies().space())
@@ -118,7 +118,7 @@ record MemberEffects(PlanDraft plan) {
             plan.harm(Harm.Kind.STOPS_CLUSTER, name, "stops the whole cluster " + name);
             all.stream().filter(_ -> removal.deleteData()).forEach(this::delete);
             var unreachable = plan.before.members(
-                    id -> !plan.before.observations().node(id).isAttached());
+                    id -> !plan.before.observed().node(id).isAttached());
             if (!unreachable.isEmpty()) {
                 plan.warn((removal.deleteData()
                                 ? "the other members' data are deleted at once, and the removal waits for the unreachable %s"
@@ -198,7 +198,7 @@ record MemberEffects(PlanDraft plan) {
     }
 
     private void needsEtcd(InstanceId id) {
-        if (plan.state().isLedBy(id) && plan.before.observations().key() instanceof LeaderKey.Unknown) {
+        if (plan.state().isLedBy(id) && plan.before.observed().key() instanceof LeaderKey.Unknown) {
             plan.warn("etcd is unreachable, so the primary %s may stay stopped until it answers".formatted(id));
         }
     }
@@ -225,7 +225,7 @@ record MemberEffects(PlanDraft plan) {
                 .backups()
                 .filter(backups -> !backups.isRemote())
                 .isPresent();
-        var archive = plan.before.observations().node(id).report().flatMap(AgentReport::archive);
+        var archive = plan.before.observed().node(id).report().flatMap(AgentReport::archive);
         if (isLocal && archive.filter(known -> known.backups().isEmpty()).isEmpty()) {
             plan.destroy(Destruction.Kind.BACKUP, "the backups on the disks of %s stay there, out of reach", id);
         }

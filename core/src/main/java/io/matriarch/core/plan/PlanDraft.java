@@ -142,7 +142,7 @@ final class PlanDraft {
 
     Plan plan(String command) {
         var next = primary.filter(_ -> protection.isEmpty()).map(leader -> protectionOf(after, leader, running));
-        var left = next.map(it -> it.sentences(before.observations())).orElse(protection);
+        var left = next.map(it -> it.sentences(before.observed())).orElse(protection);
         var quorumChange = state().leader()
                 .map(leader -> protectionOf(state(), leader.instance(), runningBefore()))
                 .flatMap(present -> next.flatMap(it -> it.quorumChangeSince(present)));

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /** What guards the data of a cluster in {@code state}, while {@code primary} and {@code standbys} run. */
 record Protection(ClusterState state, InstanceId primary, List<InstanceId> standbys) {
 
-    List<String> sentences(Observations observations) {
-        return List.of(failover(), commits(), backups(observations));
+    List<String> sentences(Observations observed) {
+        return List.of(failover(), commits(), backups(observed));
     }
 
     /** The synchronous set once all those standbys keep up. */
@@ -73,12 +73,12 @@ record Protection(ClusterState state, InstanceId primary, List<InstanceId> stand
                 : DurabilityMessages.asyncLoss(state.settings());
     }
 
-    private String backups(Observations observations) {
+    private String backups(Observations observed) {
         if (state.settings().sidecars().backups().isEmpty()) {
             return "no backups are declared";
         }
         return Stream.concat(Stream.of(primary), standbys.stream())
-                .flatMap(id -> observations.node(id).report().flatMap(AgentReport::archive).stream())
+                .flatMap(id -> observed.node(id).report().flatMap(AgentReport::archive).stream())
                 .flatMap(archive -> archive.backups().stream())
                 .map(ArchiveReport.Backup::endedAt)
                 .max(Comparator.naturalOrder())

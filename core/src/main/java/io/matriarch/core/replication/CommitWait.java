@@ -33,18 +33,18 @@ public record CommitWait(DecisionContext context, Leadership leader) implements 
                         && LostHosts.synchronousAmong(state, leader.instance(), LostHosts.available(context))
                                 .isEmpty())
                 // A standby whose agent is unreachable may go on acknowledging.
-                .filter(leader -> context.observations()
+                .filter(leader -> context.observed()
                         .node(leader.instance())
                         .currentReport()
-                        .filter(report -> report.commitsWait() || awaitsFirstStandby(context.observations(), leader))
+                        .filter(report -> report.commitsWait() || awaitsFirstStandby(context.observed(), leader))
                         .isPresent())
                 .map(leader -> new CommitWait(context, leader))
                 .stream();
     }
 
     /** Until a standby has caught up once, the agent's heartbeat writes wait for none, and so do not show that commits do. */
-    public static boolean awaitsFirstStandby(Observations observations, Leadership leader) {
-        return observations
+    public static boolean awaitsFirstStandby(Observations observed, Leadership leader) {
+        return observed
                 .standbysOf(leader.epoch())
                 .filter(stored -> stored.record().former().contains(StandbySet.NONE))
                 .isPresent();
@@ -74,7 +74,7 @@ public record CommitWait(DecisionContext context, Leadership leader) implements 
     public Progress progress() {
         var state = context.state();
         var since = state.standbys().standbys().stream()
-                .map(id -> context.observations().node(id).contact().since())
+                .map(id -> context.observed().node(id).contact().since())
                 .filter(leader.since()::isBefore)
                 .max(Comparator.naturalOrder())
                 .orElse(leader.since());
@@ -94,7 +94,7 @@ public record CommitWait(DecisionContext context, Leadership leader) implements 
     @Override
     public Optional<Ending> force() {
         // With pg_sync_strict an agent never drops its last synchronous standby within its epoch.
-        var started = new FailoverDecision(context.state(), context.observations(), context.now())
+        var started = new FailoverDecision(context.state(), context.observed(), context.now())
                 .withoutStandbys(context.ids().next(), leader);
         return Optional.of(Ending.through(started.operation(), List.of(started), "no commit" + LostHosts.ONE_COPY))
                 .filter(_ -> context.state().handsOff().isEmpty());

@@ -23,22 +23,22 @@ public final class ConsumerProgress {
     /** An event for each finding that is not in the journal yet. */
     public static List<ClusterEvent> events(DecisionContext context) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var now = context.now();
         var primary = state.leader().orElseThrow().instance();
         var events = new ArrayList<ClusterEvent>();
-        reported(state, observations, Condition.Code.CONSUMER_AHEAD)
+        reported(state, observed, Condition.Code.CONSUMER_AHEAD)
                 .filter(finding -> !isRecorded(state, finding))
                 .forEach(finding -> events.add(new ConsumerStopped(primary, finding, now)));
-        reported(state, observations, Condition.Code.CONSUMER_UNVERIFIED)
+        reported(state, observed, Condition.Code.CONSUMER_UNVERIFIED)
                 .filter(finding -> !isRecorded(state, finding))
                 .forEach(finding -> events.add(new ConsumerUnverified(primary, finding, now)));
         return events;
     }
 
     /** The message for the primary, while it reports a slot that it may drop. */
-    public static Optional<ToAgent.StopConsumers> message(ClusterState state, Observations observations) {
-        var recorded = reported(state, observations, Condition.Code.CONSUMER_AHEAD)
+    public static Optional<ToAgent.StopConsumers> message(ClusterState state, Observations observed) {
+        var recorded = reported(state, observed, Condition.Code.CONSUMER_AHEAD)
                 .filter(finding -> isRecorded(state, finding))
                 .toList();
         return recorded.isEmpty() || state.isOutdated()
@@ -48,9 +48,9 @@ public final class ConsumerProgress {
 
     /** Only those of the recorded timeline, because the state keeps no others. */
     private static Stream<ConsumerFinding> reported(
-            ClusterState state, Observations observations, Condition.Code code) {
+            ClusterState state, Observations observed, Condition.Code code) {
         return state.leader().stream()
-                .flatMap(leader -> observations.node(leader.instance()).currentReport().stream()
+                .flatMap(leader -> observed.node(leader.instance()).currentReport().stream()
                         .flatMap(report -> ConsumerFinding.in(Condition.in(report), code).stream())
                         .filter(finding -> finding.timeline().equals(leader.timeline())));
     }

@@ -30,23 +30,23 @@ public final class MembershipProgress {
     private MembershipProgress() {}
 
     public static List<ClusterEvent> events(
-            ClusterState state, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Observations observed, Timings timings, Instant now) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (!state.isLedBy(instance.id()) && instance.task().isEmpty()) {
-                event(state, observations, timings, instance, now).ifPresent(events::add);
+                event(state, observed, timings, instance, now).ifPresent(events::add);
             }
         }
         return events;
     }
 
     private static Optional<ClusterEvent> event(
-            ClusterState state, Observations observations, Timings timings, InstanceState instance, Instant now) {
-        var node = observations.node(instance.id());
-        var fromArchive = StandbyCondition.isInArchiveRecovery(state, observations, instance);
-        if (fromArchive || Streaming.isConfirmed(state, observations, instance.id())) {
+            ClusterState state, Observations observed, Timings timings, InstanceState instance, Instant now) {
+        var node = observed.node(instance.id());
+        var fromArchive = StandbyCondition.isInArchiveRecovery(state, observed, instance);
+        if (fromArchive || Streaming.isConfirmed(state, observed, instance.id())) {
             return instance.membership() == Membership.JOINED
-                            || (instance.membership() == Membership.EXPECTED && !admitsCandidates(state, observations))
+                            || (instance.membership() == Membership.EXPECTED && !admitsCandidates(state, observed))
                     ? Optional.empty()
                     : Optional.of(new InstanceJoined(
                             instance.id(),
@@ -60,8 +60,8 @@ public final class MembershipProgress {
                             now));
         }
         return instance.membership() == Membership.JOINED
-                        && !StandbyCondition.isReplayingDelayed(state, observations, instance)
-                        && hasStoppedStreaming(state, observations, node, timings, now)
+                        && !StandbyCondition.isReplayingDelayed(state, observed, instance)
+                        && hasStoppedStreaming(state, observed, node, timings, now)
                 ? Optional.of(new InstanceLost(
                         instance.id(),
                         instance.hostOrNone().phase().keepsStopped() ? "its host is drained" : describe(node),
@@ -70,9 +70,9 @@ public final class MembershipProgress {
     }
 
     /** The lease does not fence a primary that still counts on being the only member (ADR 61, W3). */
-    private static boolean admitsCandidates(ClusterState state, Observations observations) {
+    private static boolean admitsCandidates(ClusterState state, Observations observed) {
         return state.leader()
-                .flatMap(leader -> observations.node(leader.instance()).currentReport())
+                .flatMap(leader -> observed.node(leader.instance()).currentReport())
                 .filter(report -> report.onlyMember().isEmpty())
                 .isPresent();
     }
@@ -91,15 +91,15 @@ public final class MembershipProgress {
      * primary, nor a time in which the primary's agent could confirm nothing.
      */
     public static boolean hasStoppedStreaming(
-            ClusterState state, Observations observations, NodeView node, Timings timings, Instant now) {
+            ClusterState state, Observations observed, NodeView node, Timings timings, Instant now) {
         var leader = state.leader();
         if (leader.isEmpty()
-                || !(observations.node(leader.get().instance()).contact()
+                || !(observed.node(leader.get().instance()).contact()
                         instanceof Contact.Attached(var confirming))) {
             return false;
         }
         // A primary whose agent is late confirms nothing, and may itself be the one that has failed.
-        if (!observations.node(leader.get().instance()).reportedAfter(now.minus(timings.silence()))) {
+        if (!observed.node(leader.get().instance()).reportedAfter(now.minus(timings.silence()))) {
             return false;
         }
         var usual = timings.silence().multipliedBy(2);

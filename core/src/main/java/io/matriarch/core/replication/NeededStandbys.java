@@ -61,7 +61,7 @@ public final class NeededStandbys {
         var leader = state.leader().orElseThrow();
         var expected = LostHosts.synchronousAmong(state, leader.instance(), streaming);
         return !expected.isEmpty()
-                && context.observations()
+                && context.observed()
                         .standbysOf(leader.epoch())
                         .map(StoredStandbys::record)
                         .filter(record -> record.isSettled()
@@ -92,7 +92,7 @@ public final class NeededStandbys {
     /** PostgreSQL goes on without its agent. A standby that the primary no longer lists soon counts as lost. */
     private static boolean mayAcknowledgeUnseen(DecisionContext context, InstanceId id) {
         var member = context.state().instance(id).orElseThrow();
-        return context.observations().node(id).currentReport().isEmpty()
+        return context.observed().node(id).currentReport().isEmpty()
                 && member.membership() == Membership.JOINED
                 && !member.hostOrNone().phase().isOutOfService()
                 && context.state().standbys().standbys().contains(id);
@@ -101,7 +101,7 @@ public final class NeededStandbys {
     /** Whether it is a standby in service that receives WAL. */
     public static boolean streams(DecisionContext context, InstanceId id) {
         return runs(context, id)
-                && context.observations()
+                && context.observed()
                         .node(id)
                         .postgres()
                         .flatMap(PostgresReport::upstream)
@@ -111,7 +111,7 @@ public final class NeededStandbys {
 
     /** Whether it is a standby in service, also while its primary is gone. */
     public static boolean runs(DecisionContext context, InstanceId id) {
-        var node = context.observations().node(id);
+        var node = context.observed().node(id);
         var member = context.state().instance(id).orElseThrow();
         return member.membership() == Membership.JOINED
                 && member.task().filter(task -> !task.kind().usesRepository()).isEmpty()

@@ -16,13 +16,13 @@ public final class SlotReadiness {
 
     /** Empty also for an instance that is no candidate for other reasons; one that restarts to load a slot still is. */
     public static Optional<Refusal> objection(
-            ClusterState state, Observations observations, InstanceId leader, InstanceId candidate) {
-        var eligible = observations.node(candidate).isAttached()
+            ClusterState state, Observations observed, InstanceId leader, InstanceId candidate) {
+        var eligible = observed.node(candidate).isAttached()
                 && state.instance(candidate)
                         .filter(instance -> instance.membership() == Membership.JOINED
                                 && instance.spec().mayBePromoted())
                         .isPresent();
-        var lacking = slots(observations, candidate).lacking(slots(observations, leader));
+        var lacking = slots(observed, candidate).lacking(slots(observed, leader));
         if (!eligible || lacking.isEmpty()) {
             return Optional.empty();
         }
@@ -33,8 +33,8 @@ public final class SlotReadiness {
                 Optional.of(Refusal.NotReady.SLOTS_NOT_READY)));
     }
 
-    private static SlotReport slots(Observations observations, InstanceId instance) {
-        return observations
+    private static SlotReport slots(Observations observed, InstanceId instance) {
+        return observed
                 .node(instance)
                 .postgres()
                 .map(PostgresReport::userSlots)

@@ -33,21 +33,21 @@ public final class SyncStandbyChoice {
     private SyncStandbyChoice() {}
 
     public static Optional<StandbySetChosen> event(
-            ClusterState state, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Observations observed, Timings timings, Instant now) {
         if (!state.isQuorum()) {
             return Optional.empty();
         }
         var primary = state.leader().orElseThrow().instance();
-        var available = there(state, observations, timings, now);
+        var available = there(state, observed, timings, now);
         var there = Zones.of(state).synchronousFor(primary, available);
-        var wanted = doesCandidateStream(state, observations, there) ? state.standbysOf(there) : state.quorumOf(there);
-        if (wanted.equals(state.standbys()) || (wanted.isEmpty() && !mayCommitAlone(state, observations))) {
+        var wanted = doesCandidateStream(state, observed, there) ? state.standbysOf(there) : state.quorumOf(there);
+        if (wanted.equals(state.standbys()) || (wanted.isEmpty() && !mayCommitAlone(state, observed))) {
             return Optional.empty();
         }
         return Optional.of(new StandbySetChosen(
                 state.leader().orElseThrow().epoch(),
                 wanted,
-                reason(state, observations, wanted.standbys(), available, there),
+                reason(state, observed, wanted.standbys(), available, there),
                 now));
     }
 
@@ -70,14 +70,14 @@ public final class SyncStandbyChoice {
      * without a decision, so it takes over the set that etcd has before the primary's first report.
      */
     public static Optional<ClusterEvent> fromEtcd(
-            ClusterState state, Leadership leader, Observations observations, Instant now) {
+            ClusterState state, Leadership leader, Observations observed, Instant now) {
         if (!state.standbys().isEmpty()
                 || !state.isQuorum()
-                || observations.node(leader.instance()).report().isPresent()
+                || observed.node(leader.instance()).report().isPresent()
                 || SyncPolicy.of(state.settings()).strict()) {
             return Optional.empty();
         }
-        return observations
+        return observed
                 .standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
                 .filter(set -> !set.isEmpty() && state.instances().keySet().containsAll(set.standbys()))
@@ -85,13 +85,13 @@ public final class SyncStandbyChoice {
     }
 
     /** A standby whose agent is unreachable may still acknowledge, and is kept for as long as the primary shows that it does. */
-    private static boolean mayCommitAlone(ClusterState state, Observations observations) {
+    private static boolean mayCommitAlone(ClusterState state, Observations observed) {
         var leader = state.leader().orElseThrow();
-        var primary = observations.node(leader.instance());
+        var primary = observed.node(leader.instance());
         return !SyncPolicy.of(state.settings()).strict()
                 && primary.currentReport()
                         .filter(report -> report.commitsWait()
-                                || CommitWait.awaitsFirstStandby(observations, leader)
+                                || CommitWait.awaitsFirstStandby(observed, leader)
                                 || state.standbys().standbys().stream()
                                         .flatMap(id -> state.instance(id).stream())
                                         .noneMatch(standby -> mayAcknowledge(state, standby)
@@ -100,16 +100,16 @@ public final class SyncStandbyChoice {
     }
 
     private static SortedSet<InstanceId> there(
-            ClusterState state, Observations observations, Timings timings, Instant now) {
+            ClusterState state, Observations observed, Timings timings, Instant now) {
         var there = new TreeSet<InstanceId>();
         for (var instance : state.instances().values()) {
             var id = instance.id();
             var streamed =
-                    state.standbys().standbys().contains(id) && !isAbsent(state, instance, observations, timings, now);
-            if ((streamed || Streaming.isConfirmed(state, observations, id))
+                    state.standbys().standbys().contains(id) && !isAbsent(state, instance, observed, timings, now);
+            if ((streamed || Streaming.isConfirmed(state, observed, id))
                     && !state.isLedBy(id)
                     && mayAcknowledge(state, instance)
-                    && !lags(state, observations, id)) {
+                    && !lags(state, observed, id)) {
                 there.add(id);
             }
         }
@@ -119,9 +119,9 @@ public final class SyncStandbyChoice {
         return staying.isEmpty() ? there : staying;
     }
 
-    private static boolean lags(ClusterState state, Observations observations, InstanceId standby) {
+    private static boolean lags(ClusterState state, Observations observed, InstanceId standby) {
         return !SyncPolicy.of(state.settings()).strict()
-                && observations
+                && observed
                         .node(state.leader().orElseThrow().instance())
                         .report()
                         .filter(report -> report.showsLagOf(standby))
@@ -140,10 +140,10 @@ public final class SyncStandbyChoice {
      * to let them wait.
      */
     private static boolean doesCandidateStream(
-            ClusterState state, Observations observations, SortedSet<InstanceId> there) {
+            ClusterState state, Observations observed, SortedSet<InstanceId> there) {
         return there.stream()
                 .filter(id -> HostEligibility.of(state, id).asSynchronous().mayBePromoted())
-                .anyMatch(id -> Streaming.isConfirmed(state, observations, id));
+                .anyMatch(id -> Streaming.isConfirmed(state, observed, id));
     }
 
     /** A cascading standby sends no acknowledgements to the primary. */
@@ -153,24 +153,24 @@ public final class SyncStandbyChoice {
     }
 
     private static boolean isAbsent(
-            ClusterState state, InstanceState instance, Observations observations, Timings timings, Instant now) {
+            ClusterState state, InstanceState instance, Observations observed, Timings timings, Instant now) {
         return instance.task().filter(task -> task.kind().removes()).isPresent()
-                || isLostPredecessor(state, instance, observations)
+                || isLostPredecessor(state, instance, observed)
                 || MembershipProgress.hasStoppedStreaming(
-                        state, observations, observations.node(instance.id()), timings, now);
+                        state, observed, observed.node(instance.id()), timings, now);
     }
 
     /** With two instances a new primary begins by waiting for the old one, whose loss the failover has established already. */
-    private static boolean isLostPredecessor(ClusterState state, InstanceState instance, Observations observations) {
+    private static boolean isLostPredecessor(ClusterState state, InstanceState instance, Observations observed) {
         return !SyncPolicy.of(state.settings()).strict()
                 && instance.membership() == Membership.LOST
-                && observations.node(instance.id()).contact() instanceof Contact.Detached removed
+                && observed.node(instance.id()).contact() instanceof Contact.Detached removed
                 && !removed.hostAnswers();
     }
 
     private static String reason(
             ClusterState state,
-            Observations observations,
+            Observations observed,
             SortedSet<InstanceId> after,
             SortedSet<InstanceId> available,
             SortedSet<InstanceId> inZones) {
@@ -185,13 +185,13 @@ public final class SyncStandbyChoice {
         var words = new java.util.ArrayList<String>();
         added.forEach(id -> words.add(
                 id + (available.contains(id) ? " is streaming" : " is required because it is in another zone")));
-        removed.forEach(id -> words.add(id + whyRemoved(state, observations, id, available, inZones)));
+        removed.forEach(id -> words.add(id + whyRemoved(state, observed, id, available, inZones)));
         return String.join(", ", words) + (after.isEmpty() ? "; pg_sync_strict is false" + LostHosts.ONE_COPY : "");
     }
 
     private static String whyRemoved(
             ClusterState state,
-            Observations observations,
+            Observations observed,
             InstanceId id,
             SortedSet<InstanceId> available,
             SortedSet<InstanceId> inZones) {
@@ -208,7 +208,7 @@ public final class SyncStandbyChoice {
                 .isPresent()) {
             return " may no longer be synchronous";
         }
-        return lags(state, observations, id) && Streaming.isConfirmed(state, observations, id)
+        return lags(state, observed, id) && Streaming.isConfirmed(state, observed, id)
                 ? " does not keep up"
                 : " stopped streaming";
     }

@@ -61,7 +61,7 @@ public final class MaintenanceDecider {
     private static Decision restart(DecisionContext context, CommandDecider decider, Maintenance.Restart restart) {
         var state = context.state();
         var id = restart.instance();
-        var node = context.observations().node(id);
+        var node = context.observed().node(id);
         var running = Versions.running(node);
         if (!node.isAttached()) {
             return new Decision.Refused(

@@ -35,18 +35,18 @@ import java.util.stream.Stream;
 public final class RestartPlanner {
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final RestartScope scope;
 
-    private RestartPlanner(ClusterState state, Observations observations, RestartScope scope) {
+    private RestartPlanner(ClusterState state, Observations observed, RestartScope scope) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.scope = scope;
     }
 
     /** Accepted without events if no instance needs a restart. */
     static Decision start(DecisionContext context, CommandDecider decider, RestartScope scope) {
-        var planner = new RestartPlanner(context.state(), context.observations(), scope);
+        var planner = new RestartPlanner(context.state(), context.observed(), scope);
         var refusal = ClusterCondition.withoutLeader(context.state()).or(planner::notReady);
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
@@ -86,7 +86,7 @@ public final class RestartPlanner {
 
     private Optional<String> problem(InstanceState instance) {
         var id = instance.id();
-        if (!observations.node(id).isAttached()) {
+        if (!observed.node(id).isAttached()) {
             return Optional.of("the agent of %s is unreachable".formatted(id));
         }
         if (parameters(id).isEmpty()) {
@@ -97,7 +97,7 @@ public final class RestartPlanner {
         }
         if (!state.isLedBy(id)
                 && !(instance.membership() == Membership.JOINED
-                        && StandbyCondition.isAsDeclared(state, observations, instance))) {
+                        && StandbyCondition.isAsDeclared(state, observed, instance))) {
             return Optional.of("%s is not streaming".formatted(id));
         }
         return parameters(id)
@@ -110,7 +110,7 @@ public final class RestartPlanner {
         var problems = new ArrayList<String>();
         var hosts = new TreeMap<ServerVersion, List<String>>();
         for (var id : state.instances().keySet()) {
-            var installed = Versions.installed(observations.node(id));
+            var installed = Versions.installed(observed.node(id));
             if (installed.isEmpty()) {
                 problems.add(
                         "the agent of %s has not reported the installed version: it is not upgraded yet, or `postgres --version` fails"
@@ -118,7 +118,7 @@ public final class RestartPlanner {
                 continue;
             }
             hosts.computeIfAbsent(installed.get(), _ -> new ArrayList<>()).add(id.value());
-            Versions.running(observations.node(id))
+            Versions.running(observed.node(id))
                     .filter(installed.get()::isBefore)
                     .ifPresent(running -> problems.add(
                             "%s runs %s, but %s is installed; to downgrade, use `matriarch restart --rolling`"
@@ -158,7 +158,7 @@ public final class RestartPlanner {
                 standbys,
                 Optional.of(primary).filter(this::isInScope),
                 inPlace.isPresent(),
-                Versions.installed(observations.node(primary)).filter(_ -> scope == RestartScope.OUTDATED),
+                Versions.installed(observed.node(primary)).filter(_ -> scope == RestartScope.OUTDATED),
                 warnings);
     }
 
@@ -191,17 +191,17 @@ public final class RestartPlanner {
     }
 
     private boolean isOutdated(InstanceId id) {
-        return !Versions.running(observations.node(id)).equals(Versions.installed(observations.node(id)));
+        return !Versions.running(observed.node(id)).equals(Versions.installed(observed.node(id)));
     }
 
     private boolean holdsParameters(InstanceId id) {
         return parameters(id)
-                .filter(mine -> RolloutProgress.awaitsLowerValue(state, observations, mine))
+                .filter(mine -> RolloutProgress.awaitsLowerValue(state, observed, mine))
                 .isPresent();
     }
 
     private Optional<ParameterReport> parameters(InstanceId id) {
-        return observations.node(id).postgres().flatMap(PostgresReport::parameters);
+        return observed.node(id).postgres().flatMap(PostgresReport::parameters);
     }
 
     private Stream<InstanceState> standbys() {

@@ -65,15 +65,15 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
     @Override
     public boolean includes(Operation other) {
         return rollout.turns().values().stream()
-                .anyMatch(turn -> turn.operation().equals(other.id()));
+                .anyMatch(restart -> restart.operation().equals(other.id()));
     }
 
     @Override
     public Progress progress() {
         var last = rollout.turns().entrySet().stream()
-                .max(Comparator.comparing(turn -> turn.getValue().at()));
-        var unreachable = context.members(id -> !context.observations().node(id).isAttached());
-        var waitsFor = last.map(turn -> turn.getKey() + " to be back from its restart")
+                .max(Comparator.comparing(restart -> restart.getValue().at()));
+        var unreachable = context.members(id -> !context.observed().node(id).isAttached());
+        var waitsFor = last.map(restart -> restart.getKey() + " to be back from its restart")
                 .orElse("every member to reload its parameters and to stream");
         return new Progress(
                 last.isPresent() ? "restarting" : "reloading",

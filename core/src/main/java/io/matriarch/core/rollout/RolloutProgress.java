@@ -55,7 +55,7 @@ public final class RolloutProgress {
 
     private final ClusterState state;
     private final Leadership leader;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final DecisionContext context;
     private final CommandDecider decider;
@@ -64,7 +64,7 @@ public final class RolloutProgress {
     private RolloutProgress(DecisionContext context, CommandDecider decider, Leadership leader, Rollout rollout) {
         this.state = context.state();
         this.leader = leader;
-        this.observations = context.observations();
+        this.observed = context.observed();
         this.now = context.now();
         this.context = context;
         this.decider = decider;
@@ -89,7 +89,7 @@ public final class RolloutProgress {
                 .orElseGet(() -> List.of(new RolloutCompleted(
                         rollout.operation(),
                         rollout.turns().entrySet().stream()
-                                .filter(turn -> turn.getValue().failure().isEmpty())
+                                .filter(restart -> restart.getValue().failure().isEmpty())
                                 .map(Map.Entry::getKey)
                                 .toList(),
                         rollout.restart().map(RestartPlan::scope),
@@ -98,12 +98,12 @@ public final class RolloutProgress {
 
     private Optional<String> failure() {
         return rollout.turns().entrySet().stream()
-                .filter(turn -> state.instance(turn.getKey()).isPresent())
-                .flatMap(turn ->
-                        turn
+                .filter(restart -> state.instance(restart.getKey()).isPresent())
+                .flatMap(restart ->
+                        restart
                                 .getValue()
                                 .failure()
-                                .map(why -> "%s was not restarted: %s".formatted(turn.getKey(), why))
+                                .map(why -> "%s was not restarted: %s".formatted(restart.getKey(), why))
                                 .stream())
                 .findFirst();
     }
@@ -133,7 +133,7 @@ public final class RolloutProgress {
                 .flatMap(planned -> instances()
                         .map(InstanceState::id)
                         .filter(this::isOwedARestart)
-                        .flatMap(id -> Versions.installed(observations.node(id))
+                        .flatMap(id -> Versions.installed(observed.node(id))
                                 .filter(installed -> !installed.equals(planned))
                                 .map(installed ->
                                         "%s now has PostgreSQL %s installed, not %s".formatted(id, installed, planned))
@@ -148,7 +148,7 @@ public final class RolloutProgress {
                 .filter(plan -> switch (plan.scope()) {
                     case ALL -> !rollout.turns().containsKey(id);
                     case PENDING -> parameters(id).isEmpty();
-                    case OUTDATED -> !Versions.running(observations.node(id)).equals(plan.version());
+                    case OUTDATED -> !Versions.running(observed.node(id)).equals(plan.version());
                 })
                 .isPresent();
     }
@@ -183,11 +183,11 @@ public final class RolloutProgress {
     private boolean isBack(InstanceState instance) {
         return instance.task().isEmpty()
                 && parameters(instance.id()).isPresent()
-                && (state.isLedBy(instance.id()) || StandbyCondition.isAsDeclared(state, observations, instance));
+                && (state.isLedBy(instance.id()) || StandbyCondition.isAsDeclared(state, observed, instance));
     }
 
     private String describe(InstanceId id) {
-        var node = observations.node(id);
+        var node = observed.node(id);
         if (!node.isAttached()) {
             return "its agent is unreachable";
         }
@@ -219,7 +219,7 @@ public final class RolloutProgress {
     }
 
     private boolean awaitsAdmissionBeside(InstanceId next) {
-        var others = context.members(id -> !id.equals(next) && Streaming.isConfirmed(state, observations, id));
+        var others = context.members(id -> !id.equals(next) && Streaming.isConfirmed(state, observed, id));
         return NeededStandbys.awaitAdmission(context, others, rollout.lastStepAt());
     }
 
@@ -235,7 +235,7 @@ public final class RolloutProgress {
                 .filter(other -> !other.equals(id) && !state.isLedBy(other))
                 .toList();
         var streaming = others.stream()
-                .filter(other -> Streaming.isConfirmed(state, observations, other))
+                .filter(other -> Streaming.isConfirmed(state, observed, other))
                 .count();
         var needed = state.isQuorum() ? Math.max(1, state.standbys().acknowledgements()) : 1;
         return streaming >= Math.min(needed, others.size());
@@ -256,10 +256,10 @@ public final class RolloutProgress {
                 .filter(instance -> !state.isLedBy(instance.id())
                         && new HostEligibility(state, instance).asSynchronous().mayBePromoted())
                 .map(InstanceState::id)
-                .filter(id -> Streaming.isConfirmed(state, observations, id))
+                .filter(id -> Streaming.isConfirmed(state, observed, id))
                 .filter(this::isDone)
                 .sorted(Comparator.comparing((InstanceId id) ->
-                                observations.node(id).position().orElse(Lsn.ZERO))
+                                observed.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
         if (successors.isEmpty()
@@ -268,7 +268,7 @@ public final class RolloutProgress {
         }
         if (successors.isEmpty()) {
             return Optional.of(
-                    observations.key() instanceof LeaderKey.Unknown(var why)
+                    observed.key() instanceof LeaderKey.Unknown(var why)
                             ? await("etcd is unreachable, so %s could not reacquire the leader key after a restart: %s"
                                     .formatted(leader.instance(), why))
                             : restart(leader.instance()));
@@ -293,8 +293,8 @@ public final class RolloutProgress {
     }
 
     private List<ClusterEvent> restart(InstanceId id) {
-        var turn = Optional.ofNullable(rollout.turns().get(id));
-        if (turn.filter(before -> before.times() >= MOST_RESTARTS).isPresent()) {
+        var restart = Optional.ofNullable(rollout.turns().get(id));
+        if (restart.filter(before -> before.times() >= MOST_RESTARTS).isPresent()) {
             return abort("%s still %s after it was restarted"
                     .formatted(id, isOwedARestart(id) ? "runs its old version" : "has a pending restart"));
         }
@@ -339,20 +339,20 @@ public final class RolloutProgress {
 
     /** Present for a reachable server that runs. */
     private Optional<ParameterReport> parameters(InstanceId id) {
-        return Optional.of(observations.node(id))
+        return Optional.of(observed.node(id))
                 .filter(NodeView::isAttached)
                 .flatMap(NodeView::postgres)
                 .flatMap(PostgresReport::parameters);
     }
 
     private boolean isApplied(ParameterReport parameters) {
-        return !parameters.awaitsRestart() && !awaitsLowerValue(state, observations, parameters);
+        return !parameters.awaitsRestart() && !awaitsLowerValue(state, observed, parameters);
     }
 
     /** No restart changes what a standby keeps because of an external upstream, or of ALTER SYSTEM on the primary. */
-    public static boolean awaitsLowerValue(ClusterState state, Observations observations, ParameterReport standby) {
+    public static boolean awaitsLowerValue(ClusterState state, Observations observed, ParameterReport standby) {
         var primary = state.leader()
-                .flatMap(leader -> observations.node(leader.instance()).postgres())
+                .flatMap(leader -> observed.node(leader.instance()).postgres())
                 .flatMap(PostgresReport::parameters)
                 .orElse(ParameterReport.NONE);
         return !state.isStandby() && !standby.held().stream().allMatch(primary::keepsOverride);

@@ -147,7 +147,7 @@ public record Scheduling(DecisionContext context, CommandDecider decider) {
         return decider.refusal(context.asPreview(), Requested.DUE, _ -> true)
                 .or(() -> state.instances().values().stream()
                         .filter(instance -> !state.isLedBy(instance.id()) && instance.membership() == Membership.JOINED)
-                        .filter(instance -> !StandbyCondition.isAsDeclared(state, context.observations(), instance))
+                        .filter(instance -> !StandbyCondition.isAsDeclared(state, context.observed(), instance))
                         .findFirst()
                         .map(instance ->
                                 new Refusal.NotReady(state.name(), "%s is not streaming".formatted(instance.id()))));

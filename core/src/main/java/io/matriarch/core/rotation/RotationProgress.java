@@ -36,18 +36,18 @@ public final class RotationProgress {
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final PasswordRotation.Step step;
 
-    private RotationProgress(ClusterState state, Observations observations, PasswordRotation.Step step) {
+    private RotationProgress(ClusterState state, Observations observed, PasswordRotation.Step step) {
         this.state = state;
-        this.observations = observations;
+        this.observed = observed;
         this.step = step;
     }
 
     public static Decision start(DecisionContext context) {
         var state = context.state();
-        var refusal = refusal(state, context.observations());
+        var refusal = refusal(state, context.observed());
         if (refusal.isPresent()) {
             return new Decision.Refused(refusal.get());
         }
@@ -64,7 +64,7 @@ public final class RotationProgress {
                 Optional.of(operation), List.of(new PasswordRotationStarted(operation, roles, note, context.now())));
     }
 
-    private static Optional<Refusal> refusal(ClusterState state, Observations observations) {
+    private static Optional<Refusal> refusal(ClusterState state, Observations observed) {
         if (state.isStandby()) {
             return Optional.of(new Refusal.NotReady(
                     state.name(),
@@ -73,7 +73,7 @@ public final class RotationProgress {
         }
         var writable = ClusterCondition.hasStablePrimary(state)
                 && state.leader()
-                        .flatMap(leader -> observations.node(leader.instance()).currentReport())
+                        .flatMap(leader -> observed.node(leader.instance()).currentReport())
                         .filter(AgentReport::servesWrites)
                         .isPresent();
         return writable
@@ -110,7 +110,7 @@ public final class RotationProgress {
     public static Optional<ClusterEvent> event(DecisionContext context, Leadership leader) {
         return RotationOperation.in(context)
                 .findFirst()
-                .flatMap(rotation -> new RotationProgress(context.state(), context.observations(), rotation.step())
+                .flatMap(rotation -> new RotationProgress(context.state(), context.observed(), rotation.step())
                         .next(leader.instance(), rotation.isDue(context.now()), context.now()));
     }
 
@@ -192,6 +192,6 @@ public final class RotationProgress {
     }
 
     private Optional<PostgresReport> server(InstanceId id) {
-        return observations.node(id).currentReport().map(AgentReport::postgres);
+        return observed.node(id).currentReport().map(AgentReport::postgres);
     }
 }

@@ -76,7 +76,7 @@ record SiteChecks(SiteView view) {
             reasons.add("WAL replay on %s is delayed, paused or blocked by a query".formatted(view.leader()));
         }
         view.context()
-                .observations()
+                .observed()
                 .node(view.leader())
                 .storage()
                 .damage()

@@ -183,7 +183,7 @@ public record SiteOperation(DecisionContext context, SiteSwitch running) impleme
                 .leader()
                 .filter(_ -> running.phase() == SiteSwitch.Phase.STOPPING)
                 .map(leader ->
-                        context.observations().node(leader.instance()).contact().since())
+                        context.observed().node(leader.instance()).contact().since())
                 .filter(running.since()::isBefore)
                 .orElse(running.since());
         return context.deadline(since, limit(running, context));

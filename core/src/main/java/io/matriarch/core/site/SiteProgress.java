@@ -202,7 +202,7 @@ public final class SiteProgress {
                             running,
                             "the data directory of %s lacks WAL that it had written".formatted(view.leader())));
         }
-        var node = context.observations().node(view.leader());
+        var node = context.observed().node(view.leader());
         var isLost = node.report().isPresent()
                 ? context.isUnreachableFor(view.leader(), context.timings().silence())
                 : context.isLost(view.leader());
@@ -219,7 +219,7 @@ public final class SiteProgress {
     /** Its host may have restarted with a damaged or an older disk. */
     private boolean isComplete(PostgresReport stopped, Timeline timeline, Lsn end) {
         return stopped.system().equals(state.system())
-                && context.observations().node(view.leader()).storage().damage().isEmpty()
+                && context.observed().node(view.leader()).storage().damage().isEmpty()
                 && state.instances().keySet().stream()
                         .flatMap(id -> view.server(id).stream())
                         .filter(server -> server.timeline().equals(Optional.of(timeline)))
@@ -280,14 +280,14 @@ public final class SiteProgress {
      * written neither that nor a commit.
      */
     private Optional<ClusterEvent> otherCandidate(SiteSwitch running) {
-        var observations = context.observations();
+        var observed = context.observed();
         if (!state.isQuorum()
                 || state.change().isPresent()
                 // The watch on etcd can be older than the report by which the promotion has ended.
                 || state.suspicion().isEmpty()
                 || running.epoch().isBefore(state.leader().orElseThrow().epoch())
-                || observations.key() instanceof LeaderKey.Unknown
-                || observations
+                || observed.key() instanceof LeaderKey.Unknown
+                || observed
                         .key()
                         .standbys()
                         .filter(stored ->
@@ -305,7 +305,7 @@ public final class SiteProgress {
                 .max(Comparator.comparing((InstanceId id) -> state.suspicion()
                                 .filter(suspicion -> suspicion.isLastTried(id))
                                 .isEmpty())
-                        .thenComparing(id -> observations.node(id).position().orElse(Lsn.ZERO)))
+                        .thenComparing(id -> observed.node(id).position().orElse(Lsn.ZERO)))
                 .map(id -> steps.leaderChange(
                         id,
                         "the last candidate of this site did not acquire the leader key",

@@ -46,7 +46,7 @@ record SiteSteps(SiteView view) {
 
     ClusterEvent advance(SiteSwitch running, Phase phase, String summary) {
         var epoch = phase == Phase.STOPPING
-                ? view.context().observations().nextAfter(view.state().epoch())
+                ? view.context().observed().nextAfter(view.state().epoch())
                 : view.state().epoch();
         return new SiteSwitchAdvanced(running.next(phase, epoch, view.now()), summary, view.now());
     }
@@ -227,7 +227,7 @@ record SiteSteps(SiteView view) {
     }
 
     FailoverStarted leaderChange(InstanceId to, String reason, Optional<StandbySet> standbys) {
-        return new FailoverDecision(view.state(), view.context().observations(), view.now())
+        return new FailoverDecision(view.state(), view.context().observed(), view.now())
                 .ofSite(view.context().ids().next(), to, reason, standbys);
     }
 }

@@ -66,7 +66,7 @@ record SiteView(DecisionContext context) {
     }
 
     Optional<AgentReport> report(InstanceId id) {
-        return context.observations().node(id).currentReport();
+        return context.observed().node(id).currentReport();
     }
 
     Optional<PostgresReport> server(InstanceId id) {
@@ -132,7 +132,7 @@ record SiteView(DecisionContext context) {
     boolean isSteady() {
         return state().change().isEmpty()
                 && state().suspicion().isEmpty()
-                && !(context.observations().key() instanceof LeaderKey.Unknown)
+                && !(context.observed().key() instanceof LeaderKey.Unknown)
                 && report(leader())
                         .filter(report -> LeaderCondition.serves(state(), report)
                                 && report.heldEpoch().equals(Optional.of(state().epoch())))
@@ -193,7 +193,7 @@ record SiteView(DecisionContext context) {
     }
 
     boolean streams(InstanceId id) {
-        return Streaming.isConfirmed(state(), context.observations(), id);
+        return Streaming.isConfirmed(state(), context.observed(), id);
     }
 
     boolean hasReceived(InstanceId id, SiteToken token) {
@@ -220,7 +220,7 @@ record SiteView(DecisionContext context) {
                                 && member.task().isEmpty())
                 .map(InstanceState::id)
                 .filter(id -> report(id).filter(SiteView::couldLead).isPresent()
-                        && context.observations().node(id).isRunningStandby());
+                        && context.observed().node(id).isRunningStandby());
     }
 
     /** The age of the last replayed commit says nothing here: it grows on every member once the other site has stopped writing. */
@@ -237,7 +237,7 @@ record SiteView(DecisionContext context) {
         return promotable()
                 .filter(id -> !streams(id)
                         && hasOwnData(id)
-                        && context.observations().node(id).storage().damage().isEmpty()
+                        && context.observed().node(id).storage().damage().isEmpty()
                         && byPosition.compare(id, leader()) > 0)
                 .max(byPosition)
                 .orElseGet(this::leader);

@@ -54,7 +54,7 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
         var state = context.state();
         var others = context.members(id -> !id.equals(fallback));
         var servers = others.stream()
-                .flatMap(id -> context.observations().node(id).currentReport().stream())
+                .flatMap(id -> context.observed().node(id).currentReport().stream())
                 .map(AgentReport::postgres)
                 .toList();
         if (!state.isLedBy(fallback)
@@ -66,7 +66,7 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
         }
         var move = new UpgradeTransition(state, UpgradePhase.RESTARTING)
                 .as(context.ids().next())
-                .inNextEpoch(context.observations())
+                .inNextEpoch(context.observed())
                 .hold(others)
                 .order(others, UpgradeStep.LINK)
                 .withPrimary(
@@ -79,7 +79,7 @@ record FirstClone(DecisionContext context, MajorUpgrade upgrade, InstanceId fall
                         "putting the data of PostgreSQL %s back: %s"
                                 .formatted(upgrade.plan().to(), LostHosts.operatorStatement(context)));
         var reachable = others.stream()
-                .filter(id -> context.observations().node(id).currentReport().isPresent())
+                .filter(id -> context.observed().node(id).currentReport().isPresent())
                 .toList();
         var mayBeAlone = reachable.stream()
                 .anyMatch(id -> LostHosts.synchronousAmong(state, id, reachable).isEmpty());

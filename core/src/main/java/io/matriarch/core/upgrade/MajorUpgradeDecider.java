@@ -35,7 +35,7 @@ import java.util.function.Function;
 public final class MajorUpgradeDecider {
 
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final IdGenerator ids;
     private final DecisionContext context;
@@ -43,7 +43,7 @@ public final class MajorUpgradeDecider {
 
     private MajorUpgradeDecider(DecisionContext context, CommandDecider decider) {
         this.state = context.state();
-        this.observations = context.observations();
+        this.observed = context.observed();
         this.now = context.now();
         this.ids = context.ids();
         this.context = context;
@@ -67,22 +67,22 @@ public final class MajorUpgradeDecider {
     /** What keeps the cluster from going offline now, a reason each. */
     static List<String> obstacles(DecisionContext context, CommandDecider decider) {
         var state = context.state();
-        var observations = context.observations();
+        var observed = context.observed();
         var reasons = new ArrayList<String>();
         decider.refusal(context.asPreview(), Requested.UPGRADE, other -> !(other instanceof UpgradeOperation))
                 .map(refusal -> refusal instanceof Refusal.NotReady(var _, var why, var _) ? why : refusal.sentence())
                 .ifPresent(reasons::add);
-        if (observations.key() instanceof LeaderKey.Unknown) {
+        if (observed.key() instanceof LeaderKey.Unknown) {
             reasons.add("etcd is unreachable");
         }
         for (var instance : state.instances().values()) {
-            if (observations.node(instance.id()).currentReport().isEmpty()) {
+            if (observed.node(instance.id()).currentReport().isEmpty()) {
                 reasons.add("the agent of %s is unreachable".formatted(instance.id()));
-            } else if (!state.isLedBy(instance.id()) && !StandbyCondition.isAsDeclared(state, observations, instance)) {
+            } else if (!state.isLedBy(instance.id()) && !StandbyCondition.isAsDeclared(state, observed, instance)) {
                 reasons.add(instance.id() + " does not stream");
             }
         }
-        if (reasons.isEmpty() && !ClusterCondition.isAllHealthy(state, observations)) {
+        if (reasons.isEmpty() && !ClusterCondition.isAllHealthy(state, observed)) {
             reasons.add("its primary is unhealthy, or a standby has not joined");
         }
         return reasons;
@@ -98,7 +98,7 @@ public final class MajorUpgradeDecider {
             return notReady(String.join("; ", obstacles));
         }
         var primary = state.leader().orElseThrow().instance();
-        var from = observations
+        var from = observed
                 .node(primary)
                 .postgres()
                 .flatMap(PostgresReport::version)
@@ -209,7 +209,7 @@ public final class MajorUpgradeDecider {
         var isEarly = upgrade.phase() != UpgradePhase.UNCONFIRMED;
         if (isEarly
                 && (fallback.isEmpty()
-                        || context.members(id -> !observations.node(id).isAttached())
+                        || context.members(id -> !observed.node(id).isAttached())
                                 .isEmpty())) {
             return new Decision.Refused(busy(upgrade));
         }

@@ -50,7 +50,7 @@ public final class MajorUpgradeProgress {
     private final ClusterState state;
     private final MajorUpgrade upgrade;
     private final UpgradePlan plan;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final IdGenerator ids;
     private final DecisionContext context;
@@ -59,7 +59,7 @@ public final class MajorUpgradeProgress {
         this.state = context.state();
         this.upgrade = state.majorUpgrade().orElseThrow();
         this.plan = upgrade.plan();
-        this.observations = context.observations();
+        this.observed = context.observed();
         this.now = context.now();
         this.ids = context.ids();
         this.context = context;
@@ -185,7 +185,7 @@ public final class MajorUpgradeProgress {
         return new StandbyReaders(new Drain(context, upgrade.operation(), plan.primary()), upgrade.since())
                 .then(
                         List.of(move(UpgradePhase.STOPPING)
-                                .inNextEpoch(observations)
+                                .inNextEpoch(observed)
                                 .hold(List.of(plan.primary()))
                                 .at(now, "pausing the pooler and shutting down " + plan.primary())),
                         this::refuse);
@@ -267,7 +267,7 @@ public final class MajorUpgradeProgress {
 
     private boolean ownsNoRepository() {
         return state.leader()
-                .map(leader -> ClusterCondition.archives(state, observations).get(leader.instance()))
+                .map(leader -> ClusterCondition.archives(state, observed).get(leader.instance()))
                 .filter(archive ->
                         archive.unarchived().isPresent() && archive.trouble().isPresent())
                 .isPresent();

@@ -51,7 +51,7 @@ final class OfflineUpgrade {
     private final MajorUpgrade upgrade;
     private final UpgradePlan plan;
     private final InstanceId primary;
-    private final Observations observations;
+    private final Observations observed;
     private final Timings timings;
     private final Instant now;
     private final DecisionContext context;
@@ -61,7 +61,7 @@ final class OfflineUpgrade {
         this.upgrade = state.majorUpgrade().orElseThrow();
         this.plan = upgrade.plan();
         this.primary = plan.primary();
-        this.observations = context.observations();
+        this.observed = context.observed();
         this.timings = Timings.of(state.settings());
         this.now = context.now();
         this.context = context;
@@ -122,7 +122,7 @@ final class OfflineUpgrade {
         return isGone(id)
                 || state.instance(id).orElseThrow().spec().delay().isPresent()
                 || state.instance(id).orElseThrow().spec().patroni().nostream()
-                || observations
+                || observed
                         .node(id)
                         .currentReport()
                         .flatMap(report -> report.postgres().replayed())
@@ -162,11 +162,11 @@ final class OfflineUpgrade {
             return abort("no standby has the same files as the primary" + linkFailures());
         }
         // The next step cannot be undone, so it is not taken on a report from before a restart of the orchestrator.
-        if (observations.node(primary).currentReport().isEmpty() || observations.key() instanceof LeaderKey.Unknown) {
+        if (observed.node(primary).currentReport().isEmpty() || observed.key() instanceof LeaderKey.Unknown) {
             return List.of();
         }
         var start = move(UpgradePhase.STARTING)
-                .inNextEpoch(observations)
+                .inNextEpoch(observed)
                 .withPrimary(primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
                 .at(now, "starting %s on PostgreSQL %s".formatted(primary, plan.to()));
         return withStandbys(start, state.quorumOf(acknowledgers));
@@ -256,15 +256,15 @@ final class OfflineUpgrade {
         var leader = leader().instance();
         return cannotAcknowledge()
                 && isGone(leader)
-                && (observations.key() instanceof LeaderKey.Absent
+                && (observed.key() instanceof LeaderKey.Absent
                         || !context.isUnreachableFor(
                                 leader, timings.lease().ttl().multipliedBy(2)));
     }
 
     private List<ClusterEvent> replaceLeader(List<InstanceId> toUndo, String why) {
-        return observations.key() instanceof LeaderKey.Absent
+        return observed.key() instanceof LeaderKey.Absent
                 ? List.of(move(UpgradePhase.ABORTING)
-                        .inNextEpoch(observations)
+                        .inNextEpoch(observed)
                         .failing(why)
                         .hold(state.instances().keySet())
                         .order(toUndo.stream().filter(id -> !hasMismatch(id)).toList(), UpgradeStep.UNDO)
@@ -287,7 +287,7 @@ final class OfflineUpgrade {
     }
 
     Optional<Timeline> startedOn() {
-        return observations
+        return observed
                 .node(leader().instance())
                 .currentReport()
                 .filter(report -> report.servesWrites() && report.heldEpoch().equals(Optional.of(state.epoch())))
@@ -299,7 +299,7 @@ final class OfflineUpgrade {
         if (startedOn().isPresent()) {
             return "%s is primary on PostgreSQL %s".formatted(leader, version);
         }
-        var why = observations
+        var why = observed
                 .node(leader)
                 .currentReport()
                 .map(report -> report.obstacle().orElse("its agent reports no error"));
@@ -334,7 +334,7 @@ final class OfflineUpgrade {
     private List<ClusterEvent> abort(String why, List<InstanceId> differing, boolean clones) {
         var all = state.instances().keySet();
         return List.of(move(UpgradePhase.ABORTING)
-                .inNextEpoch(observations)
+                .inNextEpoch(observed)
                 .failing(why)
                 .cloningDiffering(clones)
                 .hold(all)
@@ -384,7 +384,7 @@ final class OfflineUpgrade {
         return failed.isEmpty() || !hasLasted(LostHosts.UPGRADE_START_TIMEOUT)
                 ? List.of()
                 : List.of(move(UpgradePhase.ABORTING)
-                        .inNextEpoch(observations)
+                        .inNextEpoch(observed)
                         .order(failed, UpgradeStep.UNDO)
                         .at(now, "repeating the undo on " + MemberNames.names(failed)));
     }
@@ -411,7 +411,7 @@ final class OfflineUpgrade {
                 .map(_ -> {
                     var set = LostHosts.synchronousAmong(state, primary, context.members(id -> !isGone(id)));
                     var start = move(UpgradePhase.STARTING)
-                            .inNextEpoch(observations)
+                            .inNextEpoch(observed)
                             .order(standbys(), UpgradeStep.LINK)
                             .withPrimary(
                                     primary, upgrade.upgraded().orElseThrow().system(), plan.to(), new Timeline(1))
@@ -491,7 +491,7 @@ final class OfflineUpgrade {
                 ? List.<InstanceId>of()
                 : differing();
         return move(UpgradePhase.RESTARTING)
-                .inNextEpoch(observations)
+                .inNextEpoch(observed)
                 .order(keeping, UpgradeStep.UNDO)
                 .withPrimary(id, upgrade.oldSystem(), plan.from(), timeline);
     }
@@ -553,7 +553,7 @@ final class OfflineUpgrade {
 
     /** Its server, if its agent has stored the current epoch and says that it is stopped. */
     Optional<PostgresReport> stopped(InstanceId id) {
-        return observations
+        return observed
                 .node(id)
                 .currentReport()
                 .filter(report -> report.accepted().equals(state.epoch()))

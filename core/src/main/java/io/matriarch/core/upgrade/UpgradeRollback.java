@@ -44,7 +44,7 @@ public final class UpgradeRollback {
 
     private final DecisionContext context;
     private final ClusterState state;
-    private final Observations observations;
+    private final Observations observed;
     private final Instant now;
     private final MajorUpgrade upgrade;
     private final UpgradePlan plan;
@@ -53,7 +53,7 @@ public final class UpgradeRollback {
     public UpgradeRollback(DecisionContext context, MajorUpgrade upgrade) {
         this.context = context;
         this.state = context.state();
-        this.observations = context.observations();
+        this.observed = context.observed();
         this.now = context.now();
         this.upgrade = upgrade;
         this.plan = upgrade.plan();
@@ -75,10 +75,10 @@ public final class UpgradeRollback {
         if (fallback.isEmpty()) {
             return Optional.of("its upgrade has no fallback; only a backup has the data of PostgreSQL " + plan.from());
         }
-        if (observations.key() instanceof LeaderKey.Unknown) {
+        if (observed.key() instanceof LeaderKey.Unknown) {
             return Optional.of("etcd is unreachable");
         }
-        var isIntact = observations
+        var isIntact = observed
                 .node(fallback())
                 .currentReport()
                 .filter(report -> !LostHosts.isUntouched(upgrade, fallback())
@@ -99,7 +99,7 @@ public final class UpgradeRollback {
         }
         events.add(new UpgradeTransition(state, UpgradePhase.ROLLING_BACK)
                 .as(operation)
-                .inNextEpoch(observations)
+                .inNextEpoch(observed)
                 .onlyOrdersOfHeld()
                 .order(LostHosts.isUntouched(upgrade, fallback()) ? List.of() : List.of(fallback()), UpgradeStep.UNDO)
                 .hold(state.instances().keySet())
@@ -123,7 +123,7 @@ public final class UpgradeRollback {
 
     /** pg_upgrade continues the WAL a few segments after its old end, so the distance is an upper bound. */
     public String loss() {
-        var bytes = observations
+        var bytes = observed
                 .node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
                 .currentReport()
                 .flatMap(report -> report.postgres().position())
@@ -148,21 +148,21 @@ public final class UpgradeRollback {
         var isFenced = running.stream().allMatch(context::isLost)
                 && (!mayHavePrimary
                         || (running.size() == 1
-                                && observations.key() instanceof LeaderKey.Absent
+                                && observed.key() instanceof LeaderKey.Absent
                                 && context.hasLasted(upgrade.since(), fencingTime())));
         return isFenced && isFallbackReady() ? offline.restart(promotion(), fallback()) : List.of();
     }
 
     /** Whether the candidate of a change of primary had acquired the leader key when the rollback began. */
     private boolean hasSupersededPromotion() {
-        return state.leader().orElseThrow().epoch().isBefore(observations.recordedEpoch());
+        return state.leader().orElseThrow().epoch().isBefore(observed.recordedEpoch());
     }
 
     /** A server that hangs in its shutdown has no lease either once the leader key is free. */
     private boolean isNotAwaited(InstanceId id) {
         return context.isLost(id)
                 || (context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT)
-                        && observations
+                        && observed
                                 .node(id)
                                 .postgres()
                                 .filter(PostgresReport::isWritable)
@@ -179,7 +179,7 @@ public final class UpgradeRollback {
 
     private UpgradeTransition promotion() {
         return new UpgradeTransition(state, UpgradePhase.RESTARTING)
-                .inNextEpoch(observations)
+                .inNextEpoch(observed)
                 .failing(loss())
                 .withPrimary(fallback(), upgrade.oldSystem(), plan.from(), offline.unusedTimeline());
     }
@@ -254,10 +254,10 @@ public final class UpgradeRollback {
     /** A failover that the rollback superseded may have promoted a member that is unreachable now. */
     private boolean isLastPrimaryKnown() {
         return context.members(id -> !id.equals(fallback())
-                                && observations.node(id).currentReport().isEmpty())
+                                && observed.node(id).currentReport().isEmpty())
                         .isEmpty()
                 || (upgrade.phase() == UpgradePhase.ROLLING_BACK
-                        && !(observations.key() instanceof LeaderKey.Unknown)
+                        && !(observed.key() instanceof LeaderKey.Unknown)
                         && !hasSupersededPromotion());
     }
 
@@ -285,20 +285,20 @@ public final class UpgradeRollback {
      * @return no event while its lease may run; empty if those standbys do not prove it
      */
     Optional<List<ClusterEvent>> withoutLostPrimary() {
-        if (observations.key() instanceof LeaderKey.Unknown) {
+        if (observed.key() instanceof LeaderKey.Unknown) {
             return Optional.of(List.<ClusterEvent>of())
                     .filter(_ -> !context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT));
         }
-        return observations
-                .standbysOf(observations.recordedEpoch())
-                .filter(stored -> observations.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
+        return observed
+                .standbysOf(observed.recordedEpoch())
+                .filter(stored -> observed.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
                 .flatMap(stored -> withEveryCommit(stored.record()))
-                .map(id -> observations.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
+                .map(id -> observed.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
     }
 
     /** The record is the primary's own, or the fallback has inherited it by acquiring the key just before the cancellation. */
     private boolean hasLastSet(StandbyRecord record) {
-        return JournalGap.lastHolder(observations)
+        return JournalGap.lastHolder(observed)
                 .filter(holder ->
                         holder.equals(fallback().value()) || (record.isSettled() && holder.equals(leader().value())))
                 .isPresent();
@@ -310,7 +310,7 @@ public final class UpgradeRollback {
         for (var id : record.current().standbys()) {
             offline.stopped(id)
                     .filter(server -> server.timeline().equals(timeline)
-                            && FailoverPolicy.objectionToWal(state, observations, id)
+                            && FailoverPolicy.objectionToWal(state, observed, id)
                                     .isEmpty())
                     .flatMap(PostgresReport::position)
                     .ifPresent(end -> ends.put(id, end));
@@ -340,7 +340,7 @@ public final class UpgradeRollback {
     Optional<Ending> force() {
         var reachable = context.members(id -> !context.isLost(id));
         var word = LostHosts.operatorStatement(context);
-        var isKeyFree = observations.key() instanceof LeaderKey.Absent;
+        var isKeyFree = observed.key() instanceof LeaderKey.Absent;
         if (upgrade.phase() == UpgradePhase.ROLLING_BACK && !isFallbackUnusable()) {
             var set = LostHosts.synchronousAmong(
                     state, fallback(), context.members(id -> offline.stopped(id).isPresent()));
@@ -360,7 +360,7 @@ public final class UpgradeRollback {
                 .filter(_ -> !isAnyRestoring() || context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT))
                 .filter(_ -> hasFailedToStart()
                         && (isKeyFree
-                                || (observations.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
+                                || (observed.recordedEpoch().equals(state.epoch()) && !context.isLost(fallback()))))
                 .map(id -> {
                     var set = LostHosts.synchronousAmong(
                             state,
@@ -382,7 +382,7 @@ public final class UpgradeRollback {
     private Optional<InstanceId> newestUpgraded() {
         var system = upgrade.upgraded().map(UpgradedData::system);
         return context.members(id -> !id.equals(fallback()) && !upgrade.orders().containsKey(id)).stream()
-                .filter(id -> observations
+                .filter(id -> observed
                         .node(id)
                         .currentReport()
                         .flatMap(report -> report.postgres().system())
@@ -390,16 +390,16 @@ public final class UpgradeRollback {
                 .max(Comparator.comparing(this::timelineOf)
                         .thenComparing(upgrade.pooler()::equals)
                         // A stopped server reports no position, and no role unless it is a standby.
-                        .thenComparing(id -> observations
+                        .thenComparing(id -> observed
                                 .node(id)
                                 .postgres()
                                 .flatMap(PostgresReport::role)
                                 .isEmpty())
-                        .thenComparing(id -> observations.node(id).position().orElse(Lsn.ZERO)));
+                        .thenComparing(id -> observed.node(id).position().orElse(Lsn.ZERO)));
     }
 
     private Timeline timelineOf(InstanceId id) {
-        return observations
+        return observed
                 .node(id)
                 .postgres()
                 .flatMap(PostgresReport::timeline)
@@ -412,7 +412,7 @@ public final class UpgradeRollback {
 
     private UpgradeTransition startOn(InstanceId id) {
         return new UpgradeTransition(state, UpgradePhase.STARTING)
-                .inNextEpoch(observations)
+                .inNextEpoch(observed)
                 .hold(List.of(fallback()))
                 .withPrimary(
                         id,

@@ -50,8 +50,8 @@ final class UpgradeTransition {
     }
 
     /** Agents then refuse the orders of earlier epochs. */
-    UpgradeTransition inNextEpoch(Observations observations) {
-        epoch = observations.nextAfter(state.epoch());
+    UpgradeTransition inNextEpoch(Observations observed) {
+        epoch = observed.nextAfter(state.epoch());
         return this;
     }
 

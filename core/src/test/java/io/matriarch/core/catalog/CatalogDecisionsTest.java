@@ -199,8 +199,8 @@ class CatalogDecisionsTest {
         var scene = Scene.aCluster().commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
         var later = scene.now().plus(CatalogProgress.LIMIT).plusSeconds(1);
 
-        assertThat(CatalogProgress.message(DecisionContext.preview(scene.state(), scene.seen(), later))).isEmpty();
-        assertThat(CatalogProgress.events(DecisionContext.preview(scene.state(), scene.seen(), later)))
+        assertThat(CatalogProgress.message(DecisionContext.preview(scene.state(), scene.observed(), later))).isEmpty();
+        assertThat(CatalogProgress.events(DecisionContext.preview(scene.state(), scene.observed(), later)))
                 .singleElement()
                 .isInstanceOf(CatalogChangeAbandoned.class);
     }
@@ -269,7 +269,7 @@ class CatalogDecisionsTest {
     }
 
     private static Optional<ToAgent.ChangeCatalog> message(Scene scene) {
-        return CatalogProgress.message(DecisionContext.preview(scene.state(), scene.seen(), scene.now()));
+        return CatalogProgress.message(DecisionContext.preview(scene.state(), scene.observed(), scene.now()));
     }
 
     private static <T> List<T> events(Scene scene, Class<T> type) {

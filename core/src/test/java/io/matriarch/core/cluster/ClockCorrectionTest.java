@@ -43,10 +43,10 @@ class ClockCorrectionTest {
         assertThat(RestoreProgress.overtaken(after, task)).isEmpty();
         assertThat(RecordedTimes.shifted(ClusterState.class, after, by.negated()))
                 .isEqualTo(before);
-        var seen = RecordedTimes.shifted(Observations.class, scene.seen(), by);
-        assertThat(RecordedTimes.latest(seen))
-                .isEqualTo(RecordedTimes.latest(scene.seen()).plus(by));
-        assertThat(ClusterReactions.react(after, seen, scene.now().plus(by), () -> new OperationId("none"))
+        var observed = RecordedTimes.shifted(Observations.class, scene.observed(), by);
+        assertThat(RecordedTimes.latest(observed))
+                .isEqualTo(RecordedTimes.latest(scene.observed()).plus(by));
+        assertThat(ClusterReactions.react(after, observed, scene.now().plus(by), () -> new OperationId("none"))
                         .events())
                 .isEmpty();
     }
@@ -55,14 +55,14 @@ class ClockCorrectionTest {
     void aCorrectionWaitsForTheEndOfAnOutageAndIgnoresDrift() {
         var watch = new ClockWatch(scene.state());
         var later = scene.now().plusSeconds(60);
-        var calm = DecisionContext.preview(scene.state(), scene.seen(), later);
+        var calm = DecisionContext.preview(scene.state(), scene.observed(), later);
         assertThat(watch.correction(calm, Duration.ofSeconds(1))).isEmpty();
         assertThat(watch.correction(calm, Duration.ofHours(1)).map(ClockCorrected::at))
                 .contains(later.plusSeconds(3_600));
 
         scene.postgresCrashes(1, "0/5000000").react();
 
-        assertThat(watch.correction(DecisionContext.preview(scene.state(), scene.seen(), later), Duration.ofHours(1)))
+        assertThat(watch.correction(DecisionContext.preview(scene.state(), scene.observed(), later), Duration.ofHours(1)))
                 .isEmpty();
     }
 

@@ -243,7 +243,7 @@ class ClusterReactionsTest {
                 2,
                 aCluster()
                         .primaryAt(2, "0/3000500")
-                        .seen()
+                        .observed()
                         .node(instance(2))
                         .postgres()
                         .orElseThrow(),
@@ -399,7 +399,7 @@ class ClusterReactionsTest {
     void choosesNobodyElseWhileOneThatWasGivenUpMayBePromoting() {
         var scene = crashedWithACompleteStandby().react();
         var change = scene.state().change().orElseThrow();
-        var standby = scene.seen().node(instance(2)).postgres().orElseThrow();
+        var standby = scene.observed().node(instance(2)).postgres().orElseThrow();
         scene.happened(new FailoverAbandoned(change.operation(), change.epoch(), instance(2), "late", scene.now()));
         scene.stopped(1, "0/3000600").leaderKeyHeldBy(2, change.epoch()).after(Duration.ofMillis(1_600));
 
@@ -659,7 +659,7 @@ class ClusterReactionsTest {
         }
         assertThat(AgentTasks.work(
                         scene.state(),
-                        scene.seen(),
+                        scene.observed(),
                         scene.state().instance(instance(1)).orElseThrow()))
                 .contains(new ToAgent.Perform(operation(scene), new Epoch(1), ToAgent.Work.CHECKPOINT));
 
@@ -791,13 +791,13 @@ class ClusterReactionsTest {
         scene.happened(new InstanceAdded(
                 new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA), scene.now()));
         scene.attached(4).standbyAt(4, "0/3000000").streamedFromBy(1, 4);
-        var armed = scene.seen().node(instance(1)).report().orElseThrow();
+        var armed = scene.observed().node(instance(1)).report().orElseThrow();
         var alone = armed.with()
                 .onlyMember(Optional.of(true))
                 .conditions(Optional.empty())
                 .lagging(Optional.empty())
                 .build();
-        var seen = scene.seen().with(instance(1), node -> node.reported(alone, scene.now()));
+        var seen = scene.observed().with(instance(1), node -> node.reported(alone, scene.now()));
 
         assertThat(MembershipProgress.events(
                         scene.state(), seen, Timings.of(scene.state().settings()), scene.now()))

@@ -79,9 +79,9 @@ final class DeciderNeedTest {
 
     private static Optional<String> need(
             Scene scene, int seq, Optional<Assignment> assignment, SortedSet<InstanceId> registered) {
-        var report = scene.seen().node(instance(seq)).report().orElseThrow();
+        var report = scene.observed().node(instance(seq)).report().orElseThrow();
         return DeciderNeed.of(
                 scene.state(),
-                new DeciderNeed.Member(report, assignment, scene.seen().key(), registered));
+                new DeciderNeed.Member(report, assignment, scene.observed().key(), registered));
     }
 }

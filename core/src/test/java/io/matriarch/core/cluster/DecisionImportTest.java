@@ -170,12 +170,12 @@ final class DecisionImportTest {
         var crashed = Scene.aCluster().postgresCrashes(1, END).after(Duration.ofMillis(10));
         crashed.standbyAt(2, END).standbyAt(3, END);
         var restored = crashed.state();
-        var seen = crashed.react().standbyAt(3, END).seen();
+        var observed = crashed.react().standbyAt(3, END).observed();
         IdGenerator ids = () -> new OperationId("next");
 
-        assertThat(ClusterReactions.failoverAndRejoin(restored, seen, crashed.now(), ids))
+        assertThat(ClusterReactions.failoverAndRejoin(restored, observed, crashed.now(), ids))
                 .isNotEqualTo(Reaction.none());
-        assertThat(AgentReactions.react(restored, seen, crashed.now(), ids)).isEqualTo(Reaction.none());
+        assertThat(AgentReactions.react(restored, observed, crashed.now(), ids)).isEqualTo(Reaction.none());
     }
 
     @Test

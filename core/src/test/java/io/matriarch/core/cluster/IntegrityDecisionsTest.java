@@ -68,7 +68,7 @@ final class IntegrityDecisionsTest {
         assertThat(scene.recorded())
                 .filteredOn(PageDamageChanged.class::isInstance)
                 .hasSize(1);
-        assertThat(InstanceRows.of(scene.state(), scene.seen()).get(1).note().orElseThrow())
+        assertThat(InstanceRows.of(scene.state(), scene.observed()).get(1).note().orElseThrow())
                 .contains("checksum failure");
         assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
                 .isInstanceOf(Decision.Refused.class)
@@ -197,10 +197,10 @@ final class IntegrityDecisionsTest {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         assertThat(deadline).isAfter(nightly.now()).asString().endsWith("T03:00:00Z");
-        assertThat(calendar.advance(DecisionContext.preview(nightly.state(), nightly.seen(), deadline.minusMillis(1)))
+        assertThat(calendar.advance(DecisionContext.preview(nightly.state(), nightly.observed(), deadline.minusMillis(1)))
                         .events())
                 .isEmpty();
-        var justAfter = DecisionContext.preview(nightly.state(), nightly.seen(), deadline.plusMillis(1));
+        var justAfter = DecisionContext.preview(nightly.state(), nightly.observed(), deadline.plusMillis(1));
         assertThat(calendar.deadlines(justAfter)).containsExactly(justAfter.now());
 
         var step = calendar.advance(context(nightly.after(Duration.ofDays(1))));
@@ -319,6 +319,6 @@ final class IntegrityDecisionsTest {
     }
 
     private static DecisionContext context(Scene scene) {
-        return DecisionContext.preview(scene.state(), scene.seen(), scene.now());
+        return DecisionContext.preview(scene.state(), scene.observed(), scene.now());
     }
 }

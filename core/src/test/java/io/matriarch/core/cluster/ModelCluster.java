@@ -63,7 +63,7 @@ public final class ModelCluster {
     private final List<ClusterEvent> journal = new ArrayList<>();
     private ClusterState state = ClusterState.unknown(Scene.CLUSTER);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private Observations seen = Observations.none(now);
+    private Observations observed = Observations.none(now);
     private Optional<InstanceId> holder = Optional.of(instance(1));
     private Instant renewedAt = now;
     private Epoch taken = Epoch.NONE;
@@ -82,7 +82,7 @@ public final class ModelCluster {
 
     public static ModelCluster managed(boolean quorum) {
         var cluster = foreign();
-        cluster.record(Scene.historyOfAWellCluster());
+        cluster.record(Scene.historyOfAHealthyCluster());
         cluster.record(List.of(new ClusterReconfigured(declaration(quorum).settings(), cluster.now)));
         return cluster.runFor(Duration.ofSeconds(20));
     }
@@ -102,7 +102,7 @@ public final class ModelCluster {
         copy.journal.addAll(journal);
         copy.state = state;
         copy.now = now;
-        copy.seen = seen;
+        copy.observed = observed;
         copy.holder = holder;
         copy.renewedAt = renewedAt;
         copy.taken = taken;
@@ -120,7 +120,7 @@ public final class ModelCluster {
     }
 
     public LiveInputs live() {
-        return LiveInputs.of(state, seen, now, Optional.empty());
+        return LiveInputs.of(state, observed, now, Optional.empty());
     }
 
     /** As the API computes them. */
@@ -137,7 +137,7 @@ public final class ModelCluster {
 
     public Decision send(ClusterCommand command, CommandRequest.Options options) {
         var planned = PlannedDecision.of(
-                new DecisionContext(state, seen, now, this::nextId), new CommandRequest(command, options));
+                new DecisionContext(state, observed, now, this::nextId), new CommandRequest(command, options));
         assertThat(planned.failure()).as("the plan of %s", command.word()).isEmpty();
         var decision = planned.decision();
         if (decision instanceof Decision.Accepted accepted) {
@@ -226,15 +226,15 @@ public final class ModelCluster {
         var events = state.handover().map(this::handOver).orElse(List.of());
         return !events.isEmpty() || ClusterCondition.suspendsFailover(state)
                 ? events
-                : ClusterReactions.react(state, seen, now, this::nextId).events();
+                : ClusterReactions.react(state, observed, now, this::nextId).events();
     }
 
     private List<ClusterEvent> handOver(Handover handover) {
-        var recovery = new HandoverRecovery(new DecisionContext(state, seen, now, this::nextId), handover).events();
+        var recovery = new HandoverRecovery(new DecisionContext(state, observed, now, this::nextId), handover).events();
         if (!recovery.isEmpty()) {
             return recovery;
         }
-        var progress = new HandoverProgress(state, seen, now);
+        var progress = new HandoverProgress(state, observed, now);
         return progress.next() instanceof Next.Persist(var events) ? events : progress.finished(perform(handover));
     }
 
@@ -259,7 +259,7 @@ public final class ModelCluster {
         Assignments.of(state, host.id)
                 .filter(goal -> !goal.epoch().isBefore(host.accepted))
                 .ifPresent(goal -> pursue(host, goal));
-        AgentTasks.work(state, seen, state.instance(host.id).orElseThrow())
+        AgentTasks.work(state, observed, state.instance(host.id).orElseThrow())
                 .ifPresent(
                         work -> host.outcomes = List.of(new AgentReport.Outcome(work.operation(), Optional.empty())));
         if (UpgradeOrders.outstanding(state).get(host.id) instanceof UpgradeMessage.Order order
@@ -321,15 +321,15 @@ public final class ModelCluster {
                 now.isBefore(renewedAt.plus(Timings.of(state.settings()).lease().ttl())));
         var key = holder.<LeaderKey>map(id -> new LeaderKey.Held(id.value(), taken, 1, standbys))
                 .orElseGet(() -> new LeaderKey.Absent(taken, 1).withStandbys(standbys));
-        seen = key.equals(seen.key()) ? seen : seen.keySeen(key, now);
+        observed = key.equals(observed.key()) ? observed : observed.keySeen(key, now);
     }
 
     private void report(ModelHost host) {
         if (host.lost) {
-            seen = seen.with(host.id, node -> node.detached(now, false, "no route to host"));
+            observed = observed.with(host.id, node -> node.detached(now, false, "no route to host"));
             return;
         }
-        seen = seen.with(host.id, node -> node.isAttached() ? node : node.attached(now));
+        observed = observed.with(host.id, node -> node.isAttached() ? node : node.attached(now));
         var source = host.upstream
                 .flatMap(state::instance)
                 .map(member -> member.spec().address());
@@ -348,7 +348,7 @@ public final class ModelCluster {
             report = report.withConditions(
                     Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
         }
-        seen = ReportIntake.add(state, seen, host.id, report, now);
+        observed = ReportIntake.add(state, observed, host.id, report, now);
     }
 
     private ParameterReport parameters() {

@@ -264,14 +264,14 @@ class QuorumFailoverTest {
 
     @Test
     void theOrchestratorAloneIsNoWitness() {
-        var scene = unheard().pledgedStoppedAt(2, "0/3000500").pledgedStoppedAt(3, "0/3000500");
+        var scene = unheard().detachedStoppedAt(2, "0/3000500").detachedStoppedAt(3, "0/3000500");
         assertThat(scene.assessed())
                 .isInstanceOfSatisfying(
                         Assessment.Wait.class, wait -> assertThat(wait.code()).isEqualTo("no-other-witness"));
         scene.leaseRunsOut()
                 .after(Duration.ofSeconds(20))
-                .pledgedStoppedAt(2, "0/3000500")
-                .pledgedStoppedAt(3, "0/3000500");
+                .detachedStoppedAt(2, "0/3000500")
+                .detachedStoppedAt(3, "0/3000500");
         assertThat(scene.react().recorded()).last().isInstanceOf(RevocationStarted.class);
     }
 
@@ -292,10 +292,10 @@ class QuorumFailoverTest {
     void becomesAFailoverOfTheSameEpochToTheMostAdvancedOnceEnoughHavePledged() {
         var scene = unheardByAnybody().react();
         var revocation = (RevocationStarted) scene.recorded().getLast();
-        scene.pledgedAt(2, "0/3000500").react();
+        scene.detachedAt(2, "0/3000500").react();
         assertThat(scene.recorded()).last().isEqualTo(revocation);
 
-        scene.pledgedAt(3, "0/3000600").react();
+        scene.detachedAt(3, "0/3000600").react();
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverStarted.class, started -> {
             assertThat(started.operation()).isEqualTo(revocation.operation());
             assertThat(started.epoch()).isEqualTo(new Epoch(2));
@@ -329,8 +329,8 @@ class QuorumFailoverTest {
 
     @Test
     void aPledgeOfWhoIsNotAttachedAnyMoreDoesNotCount() {
-        var scene = unheardByAnybody().react().pledgedAt(2, "0/3000500").hostVanishes(2);
-        scene.pledgedAt(3, "0/3000600").hostVanishes(3).react();
+        var scene = unheardByAnybody().react().detachedAt(2, "0/3000500").hostVanishes(2);
+        scene.detachedAt(3, "0/3000600").hostVanishes(3).react();
 
         assertThat(scene.recorded()).noneMatch(event -> event instanceof FailoverStarted);
     }
@@ -358,8 +358,8 @@ class QuorumFailoverTest {
 
     @Test
     void isGivenUpWithTheArithmeticWhenTooFewPledgeInTime() {
-        var scene = unheardByAnybody().react().pledgedAt(2, "0/3000500");
-        scene.after(Duration.ofMinutes(1)).pledgedAt(2, "0/3000500").react();
+        var scene = unheardByAnybody().react().detachedAt(2, "0/3000500");
+        scene.after(Duration.ofMinutes(1)).detachedAt(2, "0/3000500").react();
 
         assertThat(scene.recorded())
                 .anySatisfy(event -> assertThat(event)
@@ -492,8 +492,8 @@ class QuorumFailoverTest {
         var scene = aQuorumCluster().postgresCrashes(1, "0/3000500").react();
         scene.after(Duration.ofMinutes(1))
                 .hostVanishes(3)
-                .pledgedAt(2, "0/3000500")
-                .pledgedAt(1, "0/3000500")
+                .detachedAt(2, "0/3000500")
+                .detachedAt(1, "0/3000500")
                 .react();
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverStarted.class, again -> {
             assertThat(again.to()).isEqualTo(instance(1));
@@ -510,7 +510,7 @@ class QuorumFailoverTest {
                 .cutOffStandbyAt(2, "0/3000500")
                 .postgresCrashes(1, "0/3000500")
                 .react();
-        scene.pledgedAt(2, "0/3000500").pledgedLeaderAt(1, "0/3000500").react();
+        scene.detachedAt(2, "0/3000500").detachedLeaderAt(1, "0/3000500").react();
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverStarted.class, started -> {
             assertThat(started.to()).isEqualTo(instance(2));
             assertThat(started.standbys()).contains(StandbySet.of(List.of(instance(1), instance(3))));
@@ -545,13 +545,13 @@ class QuorumFailoverTest {
                         RevocationStarted.class,
                         started -> assertThat(started.reason()).contains("pg-test-2 has all of its WAL"));
 
-        scene.pledgedAt(2, "0/3000500").react();
+        scene.detachedAt(2, "0/3000500").react();
         assertThat(scene.recorded())
                 .as("the leader may still restart where it is")
                 .last()
                 .isInstanceOf(RevocationStarted.class);
 
-        scene.pledgedLeaderAt(1, "0/3000500").react();
+        scene.detachedLeaderAt(1, "0/3000500").react();
         assertThat(scene.recorded()).last().isInstanceOfSatisfying(FailoverStarted.class, started -> {
             assertThat(started.to()).isEqualTo(instance(2));
             assertThat(started.reason()).contains("pg-test-1 has stopped, and the candidate has every commit");
@@ -597,8 +597,8 @@ class QuorumFailoverTest {
 
     @Test
     void theFailoverIsGivenUpWhenTheOldLeaderHasRecordedOthersAfterAll() {
-        var scene = unheardByAnybody().react().pledgedAt(2, "0/3000500");
-        scene.pledgedAt(3, "0/3000600").react();
+        var scene = unheardByAnybody().react().detachedAt(2, "0/3000500");
+        scene.detachedAt(3, "0/3000600").react();
         scene.recorded(StandbyRecord.settled(new Epoch(1), BOTH), 9).react();
 
         assertThat(scene.recorded())
@@ -612,8 +612,8 @@ class QuorumFailoverTest {
 
     @Test
     void theNewLeadersOwnRecordIsNoReasonToGiveUp() {
-        var scene = unheardByAnybody().react().pledgedAt(2, "0/3000500");
-        scene.pledgedAt(3, "0/3000600").react();
+        var scene = unheardByAnybody().react().detachedAt(2, "0/3000500");
+        scene.detachedAt(3, "0/3000600").react();
         var before = scene.recorded();
         scene.recorded(
                         3,

@@ -56,7 +56,7 @@ class RestoreProgressTest {
         var scene = withBackups().commanded(RESTORE);
         var instance = scene.state().instance(instance(1)).orElseThrow();
 
-        assertThat(AgentTasks.work(scene.state(), scene.seen(), instance))
+        assertThat(AgentTasks.work(scene.state(), scene.observed(), instance))
                 .contains(
                         new ToAgent.Perform(operation(scene), new Epoch(1), ToAgent.Work.RESTORE, Optional.of(BEFORE)));
         assertThat(scene.react().recorded()).last().isInstanceOf(InstanceTaskStarted.class);
@@ -100,7 +100,7 @@ class RestoreProgressTest {
 
         assertThat(scene.state().change()).isEmpty();
         var waiting =
-                RunningOperations.of(scene.state(), scene.seen(), scene.now()).getFirst();
+                RunningOperations.of(scene.state(), scene.observed(), scene.now()).getFirst();
         assertThat(waiting.progress().waitsFor()).startsWith("etcd");
         assertThat(scene.decide(waiting.exits().getFirst().command())).isInstanceOf(Decision.Accepted.class);
 
@@ -169,7 +169,7 @@ class RestoreProgressTest {
                 .operation();
         scene.agentVanishes(1).leaseRunsOut().workEnded(2, restore, Optional.empty());
 
-        assertThat(TaskProgress.events(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), _ -> true))
+        assertThat(TaskProgress.events(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), _ -> true))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         InstanceTaskFailed.class,

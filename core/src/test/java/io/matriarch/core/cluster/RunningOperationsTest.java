@@ -93,25 +93,25 @@ final class RunningOperationsTest {
 
     @Test
     void aPromotionIsAbortedAtTheDeadlineThatIsShown() {
-        var seen = Observations.none(cluster.live().at());
+        var observed = Observations.none(cluster.live().at());
         var started = cluster.copy()
                 .commanded(new ClusterCommand.Switchover(Optional.of(instance(2))))
                 .state();
         var id = started.change().orElseThrow().operation();
-        var state = started.evolve(new SwitchoverPrepared(id, instance(1), seen.startedAt()))
-                .evolve(new SwitchoverLeaderStopped(id, instance(1), Lsn.ZERO, seen.startedAt()));
+        var state = started.evolve(new SwitchoverPrepared(id, instance(1), observed.startedAt()))
+                .evolve(new SwitchoverLeaderStopped(id, instance(1), Lsn.ZERO, observed.startedAt()));
         var change = state.change().orElseThrow();
 
-        var shown = RunningOperations.of(state, seen, seen.startedAt())
+        var shown = RunningOperations.of(state, observed, observed.startedAt())
                 .getFirst()
                 .progress()
                 .deadline();
 
-        assertThat(ChangeProgress.of(state, seen, shown.minusMillis(1), change)
+        assertThat(ChangeProgress.of(state, observed, shown.minusMillis(1), change)
                         .react()
                         .events())
                 .isEmpty();
-        assertThat(ChangeProgress.of(state, seen, shown, change).react().events())
+        assertThat(ChangeProgress.of(state, observed, shown, change).react().events())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         SwitchoverAbandoned.class,

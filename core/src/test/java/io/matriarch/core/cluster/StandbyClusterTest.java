@@ -62,7 +62,7 @@ class StandbyClusterTest {
                             .as("a standby itself")
                             .contains(instance(1));
                 });
-        assertThat(InstanceRows.of(scene.state(), scene.seen()))
+        assertThat(InstanceRows.of(scene.state(), scene.observed()))
                 .extracting(row -> row.role() + " " + row.state())
                 .containsExactly("standby_leader streaming", "replica streaming", "replica streaming");
     }
@@ -73,7 +73,7 @@ class StandbyClusterTest {
         var scene = aStandbyClusterOf(late).cutOffStandbyAt(3, "0/2000000").after(Duration.ofMinutes(5));
         scene.standbyLeaderAt(1, "0/3000000").standbyAt(2, "0/3000000").cutOffStandbyAt(3, "0/2000000");
         assertThat(scene.react().recorded()).isEmpty();
-        assertThat(InstanceRows.of(scene.state(), scene.seen()))
+        assertThat(InstanceRows.of(scene.state(), scene.observed()))
                 .extracting(row -> row.state() + ": " + row.note().orElseThrow())
                 .containsExactly(
                         "streaming: upstream 10.9.9.9:5432, delayed replica: replays WAL after 8 h",
@@ -283,7 +283,7 @@ class StandbyClusterTest {
     void neitherIsALeaderWaitedForThatStandsStill() {
         var scene = aStandbyClusterOf(OUTSIDE).commanded(declaredWithoutUpstream());
         scene.after(Duration.ofSeconds(21));
-        var standby = scene.standbyAt(1, "0/3000000").seen().node(instance(1)).postgres();
+        var standby = scene.standbyAt(1, "0/3000000").observed().node(instance(1)).postgres();
         scene.standbyAt(2, "0/3000000").standbyAt(3, "0/3000000");
         scene.report(1, silent(standby.orElseThrow()), Optional.of(new Epoch(2)))
                 .react()

@@ -160,7 +160,7 @@ class SyncStandbyChoiceTest {
     }
 
     private static String note(Scene scene) {
-        return InstanceRows.of(scene.state(), scene.seen()).getFirst().note().orElse("");
+        return InstanceRows.of(scene.state(), scene.observed()).getFirst().note().orElse("");
     }
 
     private static String warning(Scene scene, ClusterCommand command) {

@@ -28,7 +28,7 @@ final class SynchronousStandbyRemovalTest {
     void deletesTheDataOnceTheOtherStandbyHasItsCommits() {
         var state = scene.state();
         var changing =
-                scene.seen().standbysOf(state.epoch()).orElseThrow().record().towards(state.standbys(), instance(1));
+                scene.observed().standbysOf(state.epoch()).orElseThrow().record().towards(state.standbys(), instance(1));
         assertThat(work()).isEmpty();
 
         scene.etcdFallsSilent();
@@ -62,10 +62,10 @@ final class SynchronousStandbyRemovalTest {
     @Test
     void failsAfterAMinute() {
         assertThat(TaskProgress.expired(DecisionContext.preview(
-                        scene.state(), scene.seen(), scene.now().plusSeconds(59))))
+                        scene.state(), scene.observed(), scene.now().plusSeconds(59))))
                 .isEmpty();
         assertThat(TaskProgress.expired(DecisionContext.preview(
-                        scene.state(), scene.seen(), scene.now().plusSeconds(61))))
+                        scene.state(), scene.observed(), scene.now().plusSeconds(61))))
                 .singleElement()
                 .isInstanceOf(InstanceTaskFailed.class);
     }
@@ -73,7 +73,7 @@ final class SynchronousStandbyRemovalTest {
     private Optional<ToAgent.Work> work() {
         return AgentTasks.work(
                         scene.state(),
-                        scene.seen(),
+                        scene.observed(),
                         scene.state().instance(instance(3)).orElseThrow())
                 .map(ToAgent.Perform::work);
     }

@@ -131,7 +131,7 @@ class TagsTest {
         scene.primaryAt(1, "0/3000000").streamedFromBy(1, 2).standbyAt(2, "0/3000000");
         scene.cutOffStandbyAt(3, "0/2000000").react();
         assertThat(scene.recorded()).hasOnlyElementsOfType(InstanceRedeclared.class);
-        assertThat(InstanceRows.of(scene.state(), scene.seen()).getLast()).satisfies(row -> {
+        assertThat(InstanceRows.of(scene.state(), scene.observed()).getLast()).satisfies(row -> {
             assertThat(row.state()).isEqualTo("delayed");
             assertThat(row.note()).contains("delayed replica: replays WAL after 1 h");
         });
@@ -205,7 +205,7 @@ class TagsTest {
     private static Assignment.Follow toldToThird(Scene scene, Optional<Assignment> before) {
         var wanted = Assignments.of(scene.state(), instance(3)).orElseThrow();
         return (Assignment.Follow)
-                CascadingReplication.directUntilUpstreamStreams(scene.state(), wanted, before, scene.seen());
+                CascadingReplication.directUntilUpstreamStreams(scene.state(), wanted, before, scene.observed());
     }
 
     @Test
@@ -226,10 +226,10 @@ class TagsTest {
         var scene = aCluster();
         scene.commanded(declaring(scene, 3, DeclaredRole.REPLICA, RELAYED));
         scene.streamedFromBy(1, 2);
-        assertThat(Streaming.isConfirmed(scene.state(), scene.seen(), instance(3)))
+        assertThat(Streaming.isConfirmed(scene.state(), scene.observed(), instance(3)))
                 .isFalse();
         scene.streamedFromBy(2, 3);
-        assertThat(Streaming.isConfirmed(scene.state(), scene.seen(), instance(3)))
+        assertThat(Streaming.isConfirmed(scene.state(), scene.observed(), instance(3)))
                 .isTrue();
     }
 
@@ -250,7 +250,7 @@ class TagsTest {
         scene.primaryAt(1, "0/3000000").streamedFromBy(1, 2).standbyAt(2, "0/3000000");
         scene.cutOffStandbyAt(3, "0/2000000").react();
         assertThat(scene.recorded()).hasOnlyElementsOfType(InstanceRedeclared.class);
-        assertThat(InstanceRows.of(scene.state(), scene.seen()).getLast().state())
+        assertThat(InstanceRows.of(scene.state(), scene.observed()).getLast().state())
                 .isEqualTo("in archive recovery");
         scene.hostVanishes(3).react();
         assertThat(scene.recorded().getLast()).isInstanceOf(InstanceLost.class);

@@ -131,11 +131,11 @@ public final class UpgradingAgents {
         }
         var now = scene.now();
         var events = MajorUpgradeProgress.react(
-                        new DecisionContext(scene.state(), scene.seen(), now, () -> new OperationId("backup")),
+                        new DecisionContext(scene.state(), scene.observed(), now, () -> new OperationId("backup")),
                         ClusterDecider.RULES)
                 .map(Reaction::events)
                 .orElseGet(() -> MembershipProgress.events(
-                        scene.state(), scene.seen(), Timings.of(scene.state().settings()), now));
+                        scene.state(), scene.observed(), Timings.of(scene.state().settings()), now));
         events.forEach(scene::happened);
         assertThat(AgentReactions.mayDecideOn(scene.state()))
                 .isEqualTo(!scene.state().isOfflineForUpgrade());

@@ -56,7 +56,7 @@ final class CommandDestructionsTest {
 
     private static List<String> destroys(Scene scene, SiteRequest request) {
         var command = new ClusterCommand.Site(request, true);
-        var before = DecisionContext.preview(scene.state(), scene.seen(), scene.now());
+        var before = DecisionContext.preview(scene.state(), scene.observed(), scene.now());
         return lines(destroys(before, command, scene.decide(command)).orElseThrow());
     }
 

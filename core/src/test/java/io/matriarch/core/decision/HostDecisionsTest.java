@@ -127,8 +127,8 @@ final class HostDecisionsTest {
             var scene = withSecond(Scene.aQuorumCluster(), REORDERED)
                     .commanded(new ClusterCommand.Failover(Optional.empty(), false))
                     .hostVanishes(1)
-                    .pledgedAt(2, position)
-                    .pledgedAt(3, END)
+                    .detachedAt(2, position)
+                    .detachedAt(3, END)
                     .react();
             assertThat(successor(scene)).isEqualTo(Optional.of(instance(3)).filter(_ -> position.equals(END)));
         }
@@ -243,7 +243,7 @@ final class HostDecisionsTest {
                     .primaryAt(1, END)
                     .standbyAt(2, END)
                     .standbyAt(3, END)
-                    .withTrouble(2, trouble)
+                    .withHealthCondition(2, trouble)
                     .withStorage(2, surveyed)
                     .react();
 

@@ -46,7 +46,7 @@ final class PlansTest {
     }
 
     private static PlannedDecision decide(Scene scene, CommandRequest request) {
-        var planned = PlannedDecision.of(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), request);
+        var planned = PlannedDecision.of(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), request);
         assertThat(planned.failure()).isEmpty();
         return planned;
     }
@@ -232,7 +232,7 @@ final class PlansTest {
         assertThat(refusal(scene, new ClusterCommand.RemoveInstance(instance(3), true)))
                 .startsWith("data-guarded");
         assertThat(harms(scene, REMOVE_THIRD)).isEmpty();
-        var before = DecisionContext.preview(scene.state(), scene.seen(), scene.now());
+        var before = DecisionContext.preview(scene.state(), scene.observed(), scene.now());
         for (var kind : CatalogObject.Kind.values()) {
             var order = CatalogOrder.opened(
                     scene.now(),
@@ -295,7 +295,7 @@ final class PlansTest {
 
             assertThat(Planner.of(
                                     ClusterDecider.RULES,
-                                    DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
+                                    DecisionContext.preview(scene.state(), scene.observed(), scene.now()),
                                     apply,
                                     List.of(),
                                     all)
@@ -304,7 +304,7 @@ final class PlansTest {
             scene.hostVanishes(2).hostVanishes(3);
             assertThat(Planner.of(
                                     ClusterDecider.RULES,
-                                    DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
+                                    DecisionContext.preview(scene.state(), scene.observed(), scene.now()),
                                     apply,
                                     List.of(),
                                     all)

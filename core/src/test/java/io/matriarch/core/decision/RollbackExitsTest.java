@@ -48,14 +48,14 @@ final class RollbackExitsTest {
                 .runFor(MINUTE)
                 .commanded(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback()));
         var now = cluster.lose(2).runFor(Duration.ofSeconds(2)).live().at();
-        var seen = RecordedObservations.restore(cluster.live().observed());
+        var observed = RecordedObservations.restore(cluster.live().observed());
         var abort = new ClusterCommand.Abort(Optional.empty(), false);
         IdGenerator ids = () -> new OperationId("abort");
 
-        assertThat(ClusterDecider.decide(cluster.state(), abort, seen, now, ids))
+        assertThat(ClusterDecider.decide(cluster.state(), abort, observed, now, ids))
                 .isInstanceOf(Decision.Accepted.class);
         assertThat(ClusterDecider.decide(
-                        cluster.state(), abort, seen.keySeen(new LeaderKey.Unknown("timed out"), now), now, ids))
+                        cluster.state(), abort, observed.keySeen(new LeaderKey.Unknown("timed out"), now), now, ids))
                 .isInstanceOf(Decision.Refused.class);
     }
 
@@ -68,13 +68,13 @@ final class RollbackExitsTest {
                 .stopped(3, "0/3000000")
                 .leaseRunsOut();
 
-        assertThat(RunningOperations.of(scene.state(), scene.seen(), scene.now())
+        assertThat(RunningOperations.of(scene.state(), scene.observed(), scene.now())
                         .getFirst()
                         .exits()
                         .getLast()
                         .loses())
                 .contains("PostgreSQL has not stopped on pg-test-1");
-        assertThat(LostHosts.available(DecisionContext.preview(scene.state(), scene.seen(), scene.now())))
+        assertThat(LostHosts.available(DecisionContext.preview(scene.state(), scene.observed(), scene.now())))
                 .contains(Scene.instance(2))
                 .doesNotContain(Scene.instance(1));
     }

@@ -169,7 +169,7 @@ class AwaitedReplayTest {
     }
 
     private void replay(int seq, Startup startup, ClientsReport clients) {
-        var server = scene.seen().node(Scene.instance(seq)).postgres().orElseThrow();
+        var server = scene.observed().node(Scene.instance(seq)).postgres().orElseThrow();
         scene.report(
                         seq,
                         server.withReplay(Optional.of(new Replay(false, Optional.empty(), Optional.of(startup)))),
@@ -195,6 +195,6 @@ class AwaitedReplayTest {
     }
 
     private DecisionContext context() {
-        return DecisionContext.preview(scene.state(), scene.seen(), scene.now());
+        return DecisionContext.preview(scene.state(), scene.observed(), scene.now());
     }
 }

@@ -311,7 +311,7 @@ class DrainTest {
     }
 
     private Optional<ToAgent.Work> work(int seq) {
-        return AgentTasks.work(scene.state(), scene.seen(), member(seq)).map(ToAgent.Perform::work);
+        return AgentTasks.work(scene.state(), scene.observed(), member(seq)).map(ToAgent.Perform::work);
     }
 
     private InstanceState member(int seq) {
@@ -319,7 +319,7 @@ class DrainTest {
     }
 
     private DecisionContext context() {
-        return DecisionContext.preview(scene.state(), scene.seen(), scene.now());
+        return DecisionContext.preview(scene.state(), scene.observed(), scene.now());
     }
 
     private ClusterEvent last() {

@@ -90,7 +90,7 @@ class EtcdMoveDriverTest {
         assertThat(answer(new Outcome.Waiting(Optional.of("connection refused"))))
                 .isPresent();
         assertThat(answer(new Outcome.Waiting(Optional.of("timed out")))).isEmpty();
-        var shown = RunningOperations.of(state, context().observations(), now).getFirst();
+        var shown = RunningOperations.of(state, context().observed(), now).getFirst();
         assertThat(shown.progress().waitsFor()).contains("connection refused");
 
         send(shown.exits().getFirst().command());
@@ -117,7 +117,7 @@ class EtcdMoveDriverTest {
 
     private void send(ClusterCommand command) {
         var decision = ClusterDecider.decide(
-                state, command, context().observations(), now, context().ids());
+                state, command, context().observed(), now, context().ids());
         ((Decision.Accepted) decision).events().forEach(event -> state = state.evolve(event));
     }
 

@@ -135,7 +135,7 @@ class DelayedFailoverTest {
     void aManualFailoverDoesNotWait() {
         var scene = unreachableForTwoOfEightSeconds().commanded(new ClusterCommand.Failover(Optional.empty(), false));
 
-        assertThat(scene.pledgedAt(2, END).pledgedAt(3, END).react().recorded())
+        assertThat(scene.detachedAt(2, END).detachedAt(3, END).react().recorded())
                 .last()
                 .isInstanceOf(FailoverStarted.class);
     }
@@ -144,7 +144,7 @@ class DelayedFailoverTest {
     void recordsNoDelayOfZero() {
         var scene = aCluster().withFailoverDelay(0);
 
-        assertThat(RecordedInputs.of(scene.state(), scene.seen(), Optional.empty())
+        assertThat(RecordedInputs.of(scene.state(), scene.observed(), Optional.empty())
                         .failoverDelay())
                 .isEmpty();
     }
@@ -167,13 +167,13 @@ class DelayedFailoverTest {
 
     private static Scene silentSince(Scene scene, Instant lastWal) {
         var silence = Duration.between(lastWal, scene.now());
-        return scene.unheardStandbyAt(2, END, silence).unheardStandbyAt(3, END, silence);
+        return scene.waitingReceiverAt(2, END, silence).waitingReceiverAt(3, END, silence);
     }
 
     private static boolean isRunning(Scene scene) {
         var state = scene.state();
         return new DelayedFailover(
-                        state, state.leader().orElseThrow(), scene.seen(), Timings.of(state.settings()), scene.now())
+                        state, state.leader().orElseThrow(), scene.observed(), Timings.of(state.settings()), scene.now())
                 .isRunning();
     }
 

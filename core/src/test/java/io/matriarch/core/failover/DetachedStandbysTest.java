@@ -41,25 +41,25 @@ class DetachedStandbysTest {
 
     @Test
     void theMostAdvancedLeads() {
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000600");
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000600");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
 
     @Test
     void ofTwoThatHaveTheSameTheFirstLeads() {
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(2));
     }
 
     @Test
     void ofTwoThatHaveTheSameItIsNotWhoHasYetToApplyMuchOfIt() {
-        scene.pledgedAt(2, "1/3000500").applied(2, "0/3000500").pledgedAt(3, "1/3000500");
+        scene.detachedAt(2, "1/3000500").applied(2, "0/3000500").detachedAt(3, "1/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
 
     @Test
     void aLaterTimelineIsFurtherThanAnyPositionOnAnEarlierOne() {
-        scene.pledgedAt(2, "0/3000600").pledgedAt(3, "0/3000500").onTimeline(3, 2);
+        scene.detachedAt(2, "0/3000600").detachedAt(3, "0/3000500").onTimeline(3, 2);
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
 
@@ -67,77 +67,77 @@ class DetachedStandbysTest {
     void aFormerPrimaryThatMayHaveBeenClonedDoesNotStandInForItsSuccessor() {
         var inherited = record(1).leftBy(instance(2), instance(1));
         var standbys = StandbyRecord.succeeding(Optional.of(inherited), new Epoch(1), THREE_IS_ENOUGH.current());
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000600");
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000600");
         assertThat(best(standbys)).contains(instance(3));
         var leader = scene.recorded(standbys, 5).state().leader().orElseThrow();
-        assertThat(FailoverPolicy.detachable(scene.state(), leader, scene.seen(), scene.now()))
+        assertThat(FailoverPolicy.detachable(scene.state(), leader, scene.observed(), scene.now()))
                 .isPresent();
 
         scene.happened(new InstanceLost(instance(2), "replaced as primary", AT));
         assertThat(best(standbys)).isEmpty();
-        assertThat(FailoverPolicy.detachable(scene.state(), leader, scene.seen(), scene.now()))
+        assertThat(FailoverPolicy.detachable(scene.state(), leader, scene.observed(), scene.now()))
                 .isEmpty();
-        assertThat(FailoverPolicy.quorumExplanation(scene.state(), leader, scene.seen(), scene.now()))
+        assertThat(FailoverPolicy.quorumExplanation(scene.state(), leader, scene.observed(), scene.now()))
                 .contains("pg-test-2 does not count (it may have been cloned");
     }
 
     @Test
     void nobodyLeadsWithOnePledgeTooFew() {
-        scene.pledgedAt(2, "0/3000500").cutOffStandbyAt(3, "0/3000600");
+        scene.detachedAt(2, "0/3000500").cutOffStandbyAt(3, "0/3000600");
         assertThat(best(BOTH_NEEDED)).isEmpty();
     }
 
     @Test
     void theDataOfAnotherClusterSayNothingOfWhatWasAcknowledged() {
-        scene.pledgedAt(2, "0/3000600").pledgedWithForeignDataAt(3, "0/3000500");
+        scene.detachedAt(2, "0/3000600").detachedWithForeignDataAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).isEmpty();
         var leader = scene.recorded(BOTH_NEEDED, 5).state().leader().orElseThrow();
-        assertThat(FailoverPolicy.detachable(scene.state(), leader, scene.seen(), scene.now()))
+        assertThat(FailoverPolicy.detachable(scene.state(), leader, scene.observed(), scene.now()))
                 .isEmpty();
     }
 
     @Test
     void nobodyLeadsByPledgesOfAnEarlierEpoch() {
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000600");
-        assertThat(new DetachedStandbys(scene.state(), instance(1), scene.seen(), new Epoch(2)).best(BOTH_NEEDED))
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000600");
+        assertThat(new DetachedStandbys(scene.state(), instance(1), scene.observed(), new Epoch(2)).best(BOTH_NEEDED))
                 .isEmpty();
     }
 
     @Test
     void whoMayNotLeadCountsAsLongAsItIsNotAhead() {
-        scene.happened(workOn(3)).pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
+        scene.happened(workOn(3)).detachedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(2));
     }
 
     @Test
     void whoMayNotLeadAndIsAheadBlocksAllOthers() {
-        scene.happened(workOn(3)).pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000501");
+        scene.happened(workOn(3)).detachedAt(2, "0/3000500").detachedAt(3, "0/3000501");
         assertThat(best(BOTH_NEEDED)).isEmpty();
     }
 
     @Test
     void aStoppedStandbyLeadsOnlyWhenNoRunningOneWillDo() {
-        scene.pledgedStoppedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
+        scene.detachedStoppedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
 
-        scene.pledgedStoppedAt(2, "0/3000600");
+        scene.detachedStoppedAt(2, "0/3000600");
         assertThat(best(BOTH_NEEDED)).contains(instance(2));
     }
 
     @Test
     void aStoppedStandbyThatIsNotNeededHoldsNobodyUp() {
-        scene.pledgedStoppedAt(2, "0/3000600").pledgedAt(3, "0/3000500");
+        scene.detachedStoppedAt(2, "0/3000600").detachedAt(3, "0/3000500");
         assertThat(best(THREE_IS_ENOUGH)).contains(instance(3));
     }
 
     /** PostgreSQL ends when it is promoted there. */
     @Test
     void whoHasNoRoomOnItsDiskLeadsOnlyWhenNobodyElseWillDo() {
-        scene.pledgedAt(2, "0/3000500").withWalDisk(2, 0, Optional.empty()).pledgedAt(3, "0/3000500");
+        scene.detachedAt(2, "0/3000500").withWalDisk(2, 0, Optional.empty()).detachedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
-        scene.pledgedLeaderAt(1, "0/3000500");
+        scene.detachedLeaderAt(1, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
-        scene.pledgedAt(3, "0/3000400");
+        scene.detachedAt(3, "0/3000400");
         assertThat(best(BOTH_NEEDED)).as("the other lacks something").contains(instance(2));
     }
 
@@ -148,14 +148,14 @@ class DetachedStandbysTest {
                         new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA), AT))
                 .happened(workOn(2))
                 .happened(workOn(4));
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500").pledgedAt(4, "0/3000600");
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000500").detachedAt(4, "0/3000600");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
 
     /** It may have followed one that was lost, and whose timeline has the same number. */
     @Test
     void whoWasNeitherCountedNorSeenStreamingFromTheLeaderDoesNotLead() {
-        scene.pledgedAt(2, "0/3000600").pledgedAt(3, "0/3000500");
+        scene.detachedAt(2, "0/3000600").detachedAt(3, "0/3000500");
         assertThat(best(THREE_IS_ENOUGH)).contains(instance(3));
         scene.after(java.time.Duration.ofSeconds(1)).streamed(2);
         assertThat(best(THREE_IS_ENOUGH)).contains(instance(2));
@@ -163,11 +163,11 @@ class DetachedStandbysTest {
 
     @Test
     void whoHasAllOfALeadersWalLeadsWhenThatOneHasStoppedAndPledged() {
-        scene.pledgedAt(2, "0/3000500").cutOffStandbyAt(3, "0/3000500");
+        scene.detachedAt(2, "0/3000500").cutOffStandbyAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).isEmpty();
-        scene.pledgedLeaderAt(1, "0/3000501");
+        scene.detachedLeaderAt(1, "0/3000501");
         assertThat(best(BOTH_NEEDED)).as("it lacks a byte").isEmpty();
-        scene.pledgedLeaderAt(1, "0/3000500");
+        scene.detachedLeaderAt(1, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(2));
         assertThat(best(THREE_IS_ENOUGH)).as("it was never counted").isEmpty();
         scene.onTimeline(1, 2);
@@ -176,8 +176,8 @@ class DetachedStandbysTest {
 
     @Test
     void ofTwoThatHaveAllOfAStoppedLeaderItIsNotWhoHasYetToApplyMuchOfIt() {
-        scene.pledgedLeaderAt(1, "1/3000500");
-        scene.pledgedAt(2, "1/3000500").pledgedAt(3, "1/3000500");
+        scene.detachedLeaderAt(1, "1/3000500");
+        scene.detachedAt(2, "1/3000500").detachedAt(3, "1/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(2));
         scene.applied(2, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
@@ -204,7 +204,7 @@ class DetachedStandbysTest {
                         AT))
                 .happened(new FailoverAbandoned(
                         new OperationId("failover"), new Epoch(2), instance(2), "it did not lead", AT));
-        scene.pledgedLeaderAt(1, "0/3000500").pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
+        scene.detachedLeaderAt(1, "0/3000500").detachedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
 
@@ -212,15 +212,15 @@ class DetachedStandbysTest {
     void ofTwoThatHaveAllOfAStoppedLeaderThePreferredOneLeads() {
         scene.happened(tagged(
                 3, new PatroniTags(false, false, false, false, Optional.empty()).withPriority(Optional.of(2))));
-        scene.pledgedLeaderAt(1, "0/3000500").pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
+        scene.detachedLeaderAt(1, "0/3000500").detachedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
 
     /** A candidate acquired the key after its failover was aborted, and has acknowledged commits under its own set. */
     @Test
     void howTheOldLeaderEndedSaysNothingOfWhatALaterOneAcknowledged() {
-        scene.pledgedLeaderAt(1, "0/3000500")
-                .pledgedAt(2, "0/3000500")
+        scene.detachedLeaderAt(1, "0/3000500")
+                .detachedAt(2, "0/3000500")
                 .cutOffStandbyAt(3, "0/3000900")
                 .onTimeline(3, 2);
         assertThat(best(BOTH_NEEDED)).contains(instance(2));
@@ -230,7 +230,7 @@ class DetachedStandbysTest {
 
     @Test
     void whatTheNextHasIsSharedOnlyIfItWasSeenStreamingFromTheOldLeader() {
-        scene.pledgedAt(2, "0/3000500");
+        scene.detachedAt(2, "0/3000500");
         assertThat(pledged().sharedBy(instance(2))).isEmpty();
         scene.after(java.time.Duration.ofSeconds(1)).streamed(2);
         assertThat(pledged().sharedBy(instance(2)))
@@ -242,7 +242,7 @@ class DetachedStandbysTest {
     @Test
     void whoElseHasAllOfThatIsKnownByItsPledgeAndByItsStream() {
         scene.after(java.time.Duration.ofSeconds(1)).streamed(2).streamed(3);
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500").pledgedAt(4, "0/3000500");
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000500").detachedAt(4, "0/3000500");
         assertThat(shared().complete()).as("4 never streamed").contains(List.of(instance(3)));
         assertThat(shared().heldBy(StandbySet.of(List.of(instance(3), instance(4)))))
                 .contains(new Epoch(1));
@@ -251,11 +251,11 @@ class DetachedStandbysTest {
                 .isEmpty();
         assertThat(shared().heldBy(StandbySet.NONE)).isEmpty();
 
-        scene.pledgedAt(3, "0/3000400");
+        scene.detachedAt(3, "0/3000400");
         assertThat(shared().complete()).isEmpty();
-        scene.pledgedLeaderAt(1, "0/3000500");
+        scene.detachedLeaderAt(1, "0/3000500");
         assertThat(shared().complete()).contains(List.of(instance(1)));
-        scene.pledgedLeaderAt(1, "0/3000700");
+        scene.detachedLeaderAt(1, "0/3000700");
         assertThat(shared().complete()).as("the old leader has more").isEmpty();
     }
 
@@ -265,24 +265,24 @@ class DetachedStandbysTest {
 
     @Test
     void theOldLeadersOwnPledgeIsNoStandbys() {
-        scene.pledgedAt(1, "0/3000900").pledgedAt(2, "0/3000500");
+        scene.detachedAt(1, "0/3000900").detachedAt(2, "0/3000500");
         assertThat(pledged().instances()).containsExactly(instance(2));
     }
 
     @Test
     void theOtherPledgedAreTheStandbysOfTheNextOrAllOthersWhereThereAreNone() {
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000600");
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000600");
         assertThat(pledged().standbysOf(instance(3))).isEqualTo(StandbySet.of(List.of(instance(2))));
 
-        var alone = aQuorumCluster().pledgedAt(3, "0/3000600");
-        assertThat(new DetachedStandbys(alone.state(), instance(1), alone.seen(), new Epoch(1)).standbysOf(instance(3)))
+        var alone = aQuorumCluster().detachedAt(3, "0/3000600");
+        assertThat(new DetachedStandbys(alone.state(), instance(1), alone.observed(), new Epoch(1)).standbysOf(instance(3)))
                 .isEqualTo(StandbySet.of(List.of(instance(1), instance(2))));
     }
 
     @Test
     void noWriteWaitsForOneThatIsTaggedOtherwise() {
         scene.happened(tagged(3, new PatroniTags(false, false, true, false, Optional.empty())));
-        scene.pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
+        scene.detachedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         assertThat(pledged().standbysOf(instance(2))).isEqualTo(StandbySet.of(List.of(instance(1))));
     }
 
@@ -297,7 +297,7 @@ class DetachedStandbysTest {
     }
 
     private DetachedStandbys pledged() {
-        return new DetachedStandbys(scene.state(), instance(1), scene.seen(), new Epoch(1));
+        return new DetachedStandbys(scene.state(), instance(1), scene.observed(), new Epoch(1));
     }
 
     private static InstanceTaskStarted workOn(int seq) {

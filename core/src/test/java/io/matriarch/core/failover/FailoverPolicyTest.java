@@ -201,7 +201,7 @@ class FailoverPolicyTest {
                 .after(Duration.ofSeconds(60))
                 .etcdFallsSilent()
                 .postgresCrashes(1, "0/3005000")
-                .appealing(1, appeal())
+                .withFailsafeRequest(1, appeal())
                 .standbyAt(2, "0/3005000")
                 .standbyAt(3, "0/3005000");
         assertThat(scene.assessed()).isInstanceOf(Assessment.RestartLeader.class);
@@ -216,9 +216,9 @@ class FailoverPolicyTest {
                 .after(Duration.ofSeconds(5))
                 .cutOffStandbyAt(2, "0/3000000")
                 .cutOffStandbyAt(3, "0/3000000");
-        scene.appealing(2, appeal());
+        scene.withFailsafeRequest(2, appeal());
         assertWaits(scene, "promised");
-        scene.appealing(2, appeal().withdraw());
+        scene.withFailsafeRequest(2, appeal().withdraw());
         assertThat(scene.assessed()).isInstanceOf(Assessment.Promote.class);
     }
 
@@ -270,7 +270,7 @@ class FailoverPolicyTest {
                 .attached(1)
                 .after(A_MOMENT)
                 .stopped(1, "0/3000500")
-                .appealing(1, appeal());
+                .withFailsafeRequest(1, appeal());
         assertWaits(scene, "asking-standbys");
         assertPromotes(scene.attached(2).after(A_MOMENT).cutOffStandbyAt(2, "0/3000500"), 2);
     }

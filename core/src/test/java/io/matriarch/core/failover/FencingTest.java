@@ -21,6 +21,6 @@ class FencingTest {
 
     private static Optional<String> signsOfLife(Scene scene) {
         return FailoverPolicy.signsOfLife(
-                scene.state(), scene.state().leader().orElseThrow(), scene.seen(), scene.now());
+                scene.state(), scene.state().leader().orElseThrow(), scene.observed(), scene.now());
     }
 }

@@ -75,7 +75,7 @@ class LossBoundTest {
         assertThat(LossBound.objection(
                         scene.state(),
                         scene.state().leader().orElseThrow(),
-                        scene.postgresCrashes(1, "0/3000000").seen()))
+                        scene.postgresCrashes(1, "0/3000000").observed()))
                 .isEmpty();
     }
 }

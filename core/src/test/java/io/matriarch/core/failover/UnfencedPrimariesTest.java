@@ -35,7 +35,7 @@ class UnfencedPrimariesTest {
     }
 
     private static List<InstanceId> toBeFenced(Scene scene) {
-        return UnfencedPrimaries.toBeFenced(scene.state(), scene.seen());
+        return UnfencedPrimaries.toBeFenced(scene.state(), scene.observed());
     }
 
     @Test
@@ -57,7 +57,7 @@ class UnfencedPrimariesTest {
 
     @Test
     void isFencedIfItsLastAgentNeverHadTheLeaderKey() {
-        var running = aCluster().seen().node(instance(1)).postgres().orElseThrow();
+        var running = aCluster().observed().node(instance(1)).postgres().orElseThrow();
 
         assertThat(toBeFenced(afterAnAgentThatReported(running, 1))).containsExactly(instance(1));
     }

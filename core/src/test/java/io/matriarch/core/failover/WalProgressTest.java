@@ -30,7 +30,7 @@ class WalProgressTest {
     }
 
     private static boolean isHung(Scene scene, int... withoutNewWal) {
-        var seen = scene.seen();
+        var seen = scene.observed();
         for (var member : withoutNewWal) {
             seen = seen.with(
                     instance(member),

@@ -121,7 +121,7 @@ class ZonesTest {
                 .cutOffStandbyAt(3, "0/3000500")
                 .react();
 
-        var started = failover(scene.pledgedAt(3, "0/3000500"));
+        var started = failover(scene.detachedAt(3, "0/3000500"));
 
         assertThat(started.to()).isEqualTo(instance(3));
         assertThat(started.standbys()).contains(set(1, 2));
@@ -130,9 +130,9 @@ class ZonesTest {
     @Test
     void aNewPrimaryBeginsWithStandbysOutsideItsOwnZone() {
         var required = failover(
-                detaching(settled("abb", REQUIRE, "")).pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500"));
+                detaching(settled("abb", REQUIRE, "")).detachedAt(2, "0/3000500").detachedAt(3, "0/3000500"));
         var preferred = failover(
-                detaching(settled("abb", PREFER, "")).pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500"));
+                detaching(settled("abb", PREFER, "")).detachedAt(2, "0/3000500").detachedAt(3, "0/3000500"));
 
         assertThat(required.standbys()).contains(set(1));
         assertThat(preferred.standbys()).contains(set(3));
@@ -148,9 +148,9 @@ class ZonesTest {
         assertThat(asyncSuccessor("0/3000500", "0/3000500")).isEqualTo(instance(3));
         assertThat(asyncSuccessor("0/3000501", "0/3000500")).isEqualTo(instance(2));
 
-        var tie = detaching(settled("abc", OFF, "c")).pledgedAt(2, "0/3000500").pledgedAt(3, "0/3000500");
+        var tie = detaching(settled("abc", OFF, "c")).detachedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         var behind =
-                detaching(settled("abc", OFF, "c")).pledgedAt(2, "0/3000501").pledgedAt(3, "0/3000500");
+                detaching(settled("abc", OFF, "c")).detachedAt(2, "0/3000501").detachedAt(3, "0/3000500");
         assertThat(failover(tie).to()).isEqualTo(instance(3));
         assertThat(failover(behind).to()).isEqualTo(instance(2));
     }
@@ -181,14 +181,14 @@ class ZonesTest {
     void aFailoverWaitsBrieflyForThePreferredStandbyToDetach() {
         var scene = detaching(
                         settled("aab", REQUIRE, "a").after(Duration.ofMillis(1)).streamed(2))
-                .pledgedAt(3, "0/3000500")
+                .detachedAt(3, "0/3000500")
                 .react();
         assertThat(scene.recorded()).last().isInstanceOf(RevocationStarted.class);
-        assertThat(failover(scene.pledgedAt(2, "0/3000500")).to()).isEqualTo(instance(2));
+        assertThat(failover(scene.detachedAt(2, "0/3000500")).to()).isEqualTo(instance(2));
 
         var late = detaching(
                         settled("aab", REQUIRE, "a").after(Duration.ofMillis(1)).streamed(2))
-                .pledgedAt(3, "0/3000500");
+                .detachedAt(3, "0/3000500");
         assertThat(failover(late.after(Duration.ofMillis(500))).to()).isEqualTo(instance(3));
     }
 
@@ -197,9 +197,9 @@ class ZonesTest {
         var scene = detaching(
                         settled("aab", REQUIRE, "a").after(Duration.ofMillis(1)).streamed(2))
                 .attached(1)
-                .pledgedLeaderAt(1, "0/3000500")
-                .pledgedAt(2, "0/3000500")
-                .pledgedAt(3, "0/3000500");
+                .detachedLeaderAt(1, "0/3000500")
+                .detachedAt(2, "0/3000500")
+                .detachedAt(3, "0/3000500");
 
         assertThat(failover(scene).to()).isEqualTo(instance(2));
     }

@@ -152,7 +152,7 @@ class HandoverProgressTest {
         managed.commanded(new ClusterCommand.Release(true));
 
         assertThat(managed.state().handsOff()).isPresent();
-        assertThat(new HandoverProgress(managed.state(), managed.seen(), managed.now()).next())
+        assertThat(new HandoverProgress(managed.state(), managed.observed(), managed.now()).next())
                 .isEqualTo(new Next.Persist(List.of()));
     }
 
@@ -170,7 +170,7 @@ class HandoverProgressTest {
     }
 
     private HandoverProgress progress() {
-        return new HandoverProgress(scene.state(), scene.seen(), scene.now());
+        return new HandoverProgress(scene.state(), scene.observed(), scene.now());
     }
 
     private HandoverStep step() {

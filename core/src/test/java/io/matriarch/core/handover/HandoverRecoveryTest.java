@@ -24,7 +24,7 @@ class HandoverRecoveryTest {
     @Test
     void aReleaseCanBeForcedOnlyWithoutItsPrimary() {
         scene.happened(new HandoverStarted(RELEASE, HandoverKind.TO_PATRONI, STEP, scene.now()));
-        new HandoverProgress(scene.state(), scene.seen(), scene.now())
+        new HandoverProgress(scene.state(), scene.observed(), scene.now())
                 .finished(new HandoverProgress.Outcome.Lost(List.of(instance(1)), "no route to host"))
                 .forEach(scene::happened);
 
@@ -40,7 +40,7 @@ class HandoverRecoveryTest {
                 .evolve(new HandoverProgressed(
                         RELEASE, STEP, Optional.empty(), Optional.of(problem), scene.now(), primaryLost));
         return new HandoverRecovery(
-                        DecisionContext.preview(state, scene.seen(), scene.now()),
+                        DecisionContext.preview(state, scene.observed(), scene.now()),
                         state.handover().orElseThrow())
                 .withoutPrimary()
                 .isPresent();

@@ -81,11 +81,11 @@ class NonStrictAdoptionTest {
     }
 
     private HandoverProgress progress() {
-        return new HandoverProgress(scene.state(), scene.seen(), scene.now());
+        return new HandoverProgress(scene.state(), scene.observed(), scene.now());
     }
 
     private List<ClusterEvent> recovery() {
-        return new HandoverRecovery(DecisionContext.preview(scene.state(), scene.seen(), scene.now()), handover())
+        return new HandoverRecovery(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), handover())
                 .events();
     }
 }

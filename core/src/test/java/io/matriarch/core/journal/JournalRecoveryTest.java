@@ -75,7 +75,7 @@ final class JournalRecoveryTest {
     private final List<ClusterEvent> recorded = new ArrayList<>();
     private Instant now = START;
     private ClusterState state = ClusterState.unknown(Scene.CLUSTER);
-    private Observations seen = Observations.none(now);
+    private Observations observed = Observations.none(now);
     private Optional<NewerConfiguration> onHosts = Optional.empty();
 
     @Test
@@ -120,7 +120,7 @@ final class JournalRecoveryTest {
         after(Duration.ofMinutes(5));
 
         assertThat(state.change()).isEmpty();
-        assertThat(InstanceRows.of(state, seen).getFirst().note().orElseThrow())
+        assertThat(InstanceRows.of(state, observed).getFirst().note().orElseThrow())
                 .contains("waiting for a report from pg-test-1");
     }
 
@@ -141,7 +141,7 @@ final class JournalRecoveryTest {
         IntStream.rangeClosed(1, 3).forEach(this::empty);
 
         assertThat(state.change().orElseThrow().epoch()).isEqualTo(new Epoch(5));
-        assertThat(InstanceRows.of(state, seen))
+        assertThat(InstanceRows.of(state, observed))
                 .map(ClusterView.Row::role)
                 .containsExactly("leader", "replica", "replica");
     }
@@ -178,15 +178,15 @@ final class JournalRecoveryTest {
         after(Duration.ofHours(1));
 
         assertThat(recorded).isEmpty();
-        assertThat(JournalGap.doubtsLeader(state, seen, now)).isTrue();
-        assertThat(JournalRecovery.obstacle(state, seen, now).orElseThrow())
+        assertThat(JournalGap.doubtsLeader(state, observed, now)).isTrue();
+        assertThat(JournalRecovery.obstacle(state, observed, now).orElseThrow())
                 .contains("etcd has lost its data", "waiting for a report from pg-test-2", "--force");
 
         var forced = (Decision.Accepted) decide(new ClusterCommand.Failover(Optional.empty(), true));
         forced.events().forEach(event -> state = state.evolve(event));
 
-        assertThat(JournalGap.exists(state, seen)).isFalse();
-        assertThat(JournalGap.doubtsLeader(state, seen, now)).isFalse();
+        assertThat(JournalGap.exists(state, observed)).isFalse();
+        assertThat(JournalGap.doubtsLeader(state, observed, now)).isFalse();
     }
 
     @Test
@@ -216,7 +216,7 @@ final class JournalRecoveryTest {
 
         assertThat(recorded).singleElement().isInstanceOf(JournalOutdated.class);
         assertThat(Assignments.of(state, instance(1))).isEmpty();
-        assertThat(InstanceRows.of(state, seen))
+        assertThat(InstanceRows.of(state, observed))
                 .map(row -> row.role() + " " + row.state())
                 .containsExactly("replica unmanaged", "leader unmanaged", "replica unmanaged");
         assertThat(List.of(
@@ -513,7 +513,7 @@ final class JournalRecoveryTest {
     }
 
     private void oldJournal() {
-        Scene.historyOfAWellCluster().forEach(event -> state = state.evolve(event));
+        Scene.historyOfAHealthyCluster().forEach(event -> state = state.evolve(event));
     }
 
     private void hostsHave(int... instances) {
@@ -553,7 +553,7 @@ final class JournalRecoveryTest {
     }
 
     private void etcd(LeaderKey key) {
-        seen = seen.keySeen(key, now);
+        observed = observed.keySeen(key, now);
         react();
     }
 
@@ -602,12 +602,12 @@ final class JournalRecoveryTest {
                 Optional.empty());
         var storage = new StorageReport(Optional.empty(), Optional.empty(), false, List.of(), Optional.empty(), last);
         var report = new AgentReport(1, instance(seq), new Epoch(timeline), server, Optional.empty(), Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).withStorage(storage.unlessEmpty());
-        seen = seen.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
+        observed = observed.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
         react();
     }
 
     private String note(int seq) {
-        return InstanceRows.of(state, seen).get(seq - 1).note().orElseThrow();
+        return InstanceRows.of(state, observed).get(seq - 1).note().orElseThrow();
     }
 
     private void accept(ClusterCommand command) {
@@ -630,19 +630,19 @@ final class JournalRecoveryTest {
                 List.of(),
                 Optional.empty());
         var report = onHosts.map(plain::with).orElse(plain);
-        seen = seen.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
+        observed = observed.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
         react();
     }
 
     private Decision decide(ClusterCommand command) {
-        return ClusterDecider.decide(state, command, seen, now, () -> new OperationId("command"));
+        return ClusterDecider.decide(state, command, observed, now, () -> new OperationId("command"));
     }
 
     private void apply(ClusterSpec spec) {
         ((Decision.Accepted) decide(new ClusterCommand.Apply(spec)))
                 .events()
                 .forEach(event -> state = state.evolve(event));
-        seen = seen.applied(spec, now);
+        observed = observed.applied(spec, now);
         react();
     }
 
@@ -653,7 +653,7 @@ final class JournalRecoveryTest {
 
     private void react() {
         for (var step = 0; step < 20; step++) {
-            var events = ClusterReactions.react(state, seen, now, () -> new OperationId("reaction"))
+            var events = ClusterReactions.react(state, observed, now, () -> new OperationId("reaction"))
                     .events();
             if (events.isEmpty()) {
                 return;

@@ -29,7 +29,7 @@ class ChangeProgressTest {
             .after(Duration.ofMillis(50))
             .cutOffStandbyAt(2, "0/3000500")
             .react();
-    private Observations seen = Observations.none(RECOVERED);
+    private Observations observed = Observations.none(RECOVERED);
 
     /** The candidate is 2; 3 is promotable too. */
     @BeforeEach
@@ -71,7 +71,7 @@ class ChangeProgressTest {
 
     @Test
     void nobodyIsToldBeforeWhoCouldLeadInsteadWasHeard() {
-        seen = Observations.none(RECOVERED);
+        observed = Observations.none(RECOVERED);
         etcdSays(new LeaderKey.Absent(new Epoch(1), 8));
         assertThat(mayBeTold(A_MOMENT_LATER)).isFalse();
         assertThat(mayBeTold(RECOVERED.plusSeconds(2))).isTrue();
@@ -140,7 +140,7 @@ class ChangeProgressTest {
                         scene.state(),
                         scene.unawareStandbyAt(2, "0/3000500")
                                 .unawareStandbyAt(3, "0/3000900")
-                                .seen(),
+                                .observed(),
                         scene.now(),
                         scene.state().change().orElseThrow())
                 .react();
@@ -157,13 +157,13 @@ class ChangeProgressTest {
 
     private List<ClusterEvent> judged(Instant now) {
         return ChangeProgress.of(
-                        scene.state(), seen, now, scene.state().change().orElseThrow())
+                        scene.state(), observed, now, scene.state().change().orElseThrow())
                 .react()
                 .events();
     }
 
     private void etcdSays(LeaderKey key) {
-        seen = seen.keySeen(key, RECOVERED);
+        observed = observed.keySeen(key, RECOVERED);
     }
 
     private void heard(Scene now) {
@@ -175,11 +175,11 @@ class ChangeProgressTest {
     }
 
     private void heard(int seq, Scene now, Instant at) {
-        var report = now.seen().node(instance(seq)).report().orElseThrow();
-        seen = seen.with(instance(seq), node -> node.attached(RECOVERED).reported(report, at));
+        var report = now.observed().node(instance(seq)).report().orElseThrow();
+        observed = observed.with(instance(seq), node -> node.attached(RECOVERED).reported(report, at));
     }
 
     private boolean mayBeTold(Instant now) {
-        return ChangeProgress.maySendAssignments(scene.state(), seen, now);
+        return ChangeProgress.maySendAssignments(scene.state(), observed, now);
     }
 }

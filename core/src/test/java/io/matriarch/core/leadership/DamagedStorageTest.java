@@ -48,8 +48,8 @@ class DamagedStorageTest {
                 .cutOffStandbyAt(2, END)
                 .cutOffStandbyAt(3, other)
                 .react()
-                .pledgedAt(2, END)
-                .pledgedAt(3, other)
+                .detachedAt(2, END)
+                .detachedAt(3, other)
                 .react();
     }
 
@@ -73,9 +73,9 @@ class DamagedStorageTest {
     @Test
     void anotherStandbyWithAsMuchWalReplacesADamagedCandidate() {
         var scene = damagedCandidate(END)
-                .pledgedAt(2, END)
+                .detachedAt(2, END)
                 .withStorage(2, readableTo("0/3000100"))
-                .pledgedAt(3, END)
+                .detachedAt(3, END)
                 .react();
 
         assertThat(scene.recorded())
@@ -134,34 +134,34 @@ class DamagedStorageTest {
                 .standbyAt(3, END)
                 .postgresCrashes(1, "0/3000100")
                 .react()
-                .pledgedLeaderAt(1, "0/3000100")
-                .pledgedAt(2, "0/3000100")
+                .detachedLeaderAt(1, "0/3000100")
+                .detachedAt(2, "0/3000100")
                 .react();
         assertThat(scene.recorded()).noneMatch(FailoverStarted.class::isInstance);
 
-        assertThat(required(scene.pledgedAt(3, END).react(), 3)).contains(Lsn.parse(END));
+        assertThat(required(scene.detachedAt(3, END).react(), 3)).contains(Lsn.parse(END));
     }
 
     @Test
     void aCandidateHasTimeWhileItsReplayAdvances() {
         var scene = failover(END)
                 .after(Duration.ofMinutes(5))
-                .pledgedAt(2, END)
+                .detachedAt(2, END)
                 .withStorage(
                         2, new StorageReport(Optional.empty(), Optional.empty(), true, List.of(), Optional.empty()));
         assertThat(scene.react().recorded()).noneMatch(FailoverAbandoned.class::isInstance);
 
-        assertThat(scene.pledgedAt(2, END).react().recorded()).anyMatch(FailoverAbandoned.class::isInstance);
+        assertThat(scene.detachedAt(2, END).react().recorded()).anyMatch(FailoverAbandoned.class::isInstance);
     }
 
     @Test
     void theOthersStreamFromTheCandidateOnlyAfterItsReplay() {
         var scene = failover(END).applied(2, "0/3000100");
-        assertThat(ChangeProgress.isHeldBack(scene.state(), scene.seen(), instance(3), scene.now()))
+        assertThat(ChangeProgress.isHeldBack(scene.state(), scene.observed(), instance(3), scene.now()))
                 .isTrue();
 
         scene.applied(2, END);
-        assertThat(ChangeProgress.isHeldBack(scene.state(), scene.seen(), instance(3), scene.now()))
+        assertThat(ChangeProgress.isHeldBack(scene.state(), scene.observed(), instance(3), scene.now()))
                 .isFalse();
     }
 

@@ -78,7 +78,7 @@ class DiskFullSwitchoverTest {
     }
 
     @Test
-    void staysWhereNobodyHasRoom() {
+    void staysWhereNoReplicaHasFreeSpace() {
         var scene = anHourLater()
                 .withWalDisk(1, GIB / 2, Optional.of(HealthCondition.WAL_DISK_FULL))
                 .withWalDisk(2, GIB, Optional.of(HealthCondition.DISK_NEARLY_FULL))

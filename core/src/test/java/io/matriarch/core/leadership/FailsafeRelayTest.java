@@ -20,7 +20,7 @@ class FailsafeRelayTest {
 
     @Test
     void carriesWhatTheLeaderAsksToAllOthers() {
-        var scene = aCluster().appealing(1, appeal(1, 5));
+        var scene = aCluster().withFailsafeRequest(1, appeal(1, 5));
         assertThat(told(scene))
                 .containsOnlyKeys(instance(2), instance(3))
                 .containsValue(new ToAgent.Consider(appeal(1, 5)));
@@ -29,7 +29,7 @@ class FailsafeRelayTest {
     @Test
     void confirmsTheOldestThatAllHaveConsentedTo() {
         var scene =
-                aCluster().appealing(1, appeal(1, 7)).appealing(2, appeal(1, 5)).appealing(3, appeal(1, 7));
+                aCluster().withFailsafeRequest(1, appeal(1, 7)).withFailsafeRequest(2, appeal(1, 5)).withFailsafeRequest(3, appeal(1, 7));
         assertThat(told(scene))
                 .containsEntry(instance(1), new ToAgent.Confirm(appeal(1, 5), List.of(instance(2), instance(3))))
                 .containsEntry(instance(2), new ToAgent.Consider(appeal(1, 7)))
@@ -38,19 +38,19 @@ class FailsafeRelayTest {
 
     @Test
     void confirmsNothingWhenOneIsSilent() {
-        var scene = aCluster().appealing(1, appeal(1, 7)).appealing(2, appeal(1, 7));
+        var scene = aCluster().withFailsafeRequest(1, appeal(1, 7)).withFailsafeRequest(2, appeal(1, 7));
         assertThat(told(scene)).containsOnlyKeys(instance(3));
     }
 
     @Test
     void whoDoesNotLeadByTheJournalIsNotHeard() {
-        assertThat(told(aCluster().appealing(2, appeal(2, 7)))).isEmpty();
-        assertThat(told(aCluster().appealing(1, appeal(new Epoch(9), 1, 7)))).isEmpty();
+        assertThat(told(aCluster().withFailsafeRequest(2, appeal(2, 7)))).isEmpty();
+        assertThat(told(aCluster().withFailsafeRequest(1, appeal(new Epoch(9), 1, 7)))).isEmpty();
     }
 
     @Test
     void tellsThoseWhoHaveConsentedThatTheyAreFree() {
-        var scene = aCluster().appealing(1, appeal(1, 7).withdraw()).appealing(3, appeal(1, 6));
+        var scene = aCluster().withFailsafeRequest(1, appeal(1, 7).withdraw()).withFailsafeRequest(3, appeal(1, 6));
         assertThat(told(scene))
                 .containsOnlyKeys(instance(3))
                 .containsValue(new ToAgent.Consider(appeal(1, 7).withdraw()));
@@ -58,7 +58,7 @@ class FailsafeRelayTest {
 
     @Test
     void aFencedLeaderNeedsNoPromise() {
-        var scene = aCluster().appealing(2, appeal(1, 7)).agentVanishes(1);
+        var scene = aCluster().withFailsafeRequest(2, appeal(1, 7)).agentVanishes(1);
         assertThat(told(scene)).isEmpty();
         assertThat(told(scene.fencedOverSsh(1)))
                 .containsOnlyKeys(instance(2))
@@ -67,13 +67,13 @@ class FailsafeRelayTest {
 
     @Test
     void aLeaderOfAnEpochThatIsOverNeedsNoneOnceItHasStopped() {
-        var crashed = aCluster().appealing(2, appeal(1, 7)).postgresCrashes(1, "0/3000000");
+        var crashed = aCluster().withFailsafeRequest(2, appeal(1, 7)).postgresCrashes(1, "0/3000000");
         assertThat(told(crashed)).as("it may be restarted").isEmpty();
         var earlier = appeal(Epoch.NONE, 1, 7);
-        assertThat(told(aCluster().appealing(2, earlier)))
+        assertThat(told(aCluster().withFailsafeRequest(2, earlier)))
                 .as("it accepts writes")
                 .isEmpty();
-        assertThat(told(aCluster().appealing(2, earlier).stopped(1, "0/3000000")))
+        assertThat(told(aCluster().withFailsafeRequest(2, earlier).stopped(1, "0/3000000")))
                 .containsOnlyKeys(instance(2));
     }
 
@@ -86,12 +86,12 @@ class FailsafeRelayTest {
 
     private static Scene frozen() {
         var scene = aCluster();
-        var server = scene.seen().node(instance(1)).postgres().orElseThrow();
-        return scene.report(1, FrozenPrimary.report(server), Optional.empty()).appealing(1, appeal(1, 5));
+        var server = scene.observed().node(instance(1)).postgres().orElseThrow();
+        return scene.report(1, FrozenPrimary.report(server), Optional.empty()).withFailsafeRequest(1, appeal(1, 5));
     }
 
     private static SortedMap<InstanceId, ToAgent> told(Scene scene) {
-        return FailsafeRelay.messages(scene.state(), scene.seen());
+        return FailsafeRelay.messages(scene.state(), scene.observed());
     }
 
     private static FailsafeRequest appeal(int leader, long askedNanos) {

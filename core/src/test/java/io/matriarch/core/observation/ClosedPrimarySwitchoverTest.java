@@ -28,8 +28,8 @@ class ClosedPrimarySwitchoverTest {
 
     @Test
     void theSentenceOfAnAgentBefore050DecidesNothing() {
-        var report = scene.withTrouble(2, closed(3))
-                .seen()
+        var report = scene.withHealthCondition(2, closed(3))
+                .observed()
                 .node(instance(2))
                 .report()
                 .orElseThrow();
@@ -48,7 +48,7 @@ class ClosedPrimarySwitchoverTest {
 
     @Test
     void handsOverToAStandbyThatTheOthersReach() {
-        scene.withTrouble(2, closed(3)).withTrouble(3, closed());
+        scene.withHealthCondition(2, closed(3)).withHealthCondition(3, closed());
 
         assertThat(switchovers()).singleElement().satisfies(started -> {
             assertThat(started.to()).isEqualTo(instance(3));
@@ -81,14 +81,14 @@ class ClosedPrimarySwitchoverTest {
 
     @Test
     void staysWhileOneStandbyReachesIt() {
-        scene.withTrouble(2, closed(3));
+        scene.withHealthCondition(2, closed(3));
 
         assertThat(switchovers()).isEmpty();
     }
 
     @Test
     void staysIfEveryMemberIsClosed() {
-        scene.withTrouble(2, closed()).withTrouble(3, closed());
+        scene.withHealthCondition(2, closed()).withHealthCondition(3, closed());
 
         assertThat(switchovers()).isEmpty();
     }

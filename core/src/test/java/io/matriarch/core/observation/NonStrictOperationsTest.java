@@ -128,13 +128,13 @@ final class NonStrictOperationsTest {
     void aNamedCandidateIsAwaitedAndWinsAmongStandbysWithTheSameWal() {
         for (var named : List.of(2, 3)) {
             var scene = withoutPrimary(END).commanded(failoverTo(named));
-            scene.pledgedLeaderAt(1, END).pledgedAt(5 - named, END).react();
+            scene.detachedLeaderAt(1, END).detachedAt(5 - named, END).react();
             assertThat(recorded(scene, FailoverStarted.class)).isEmpty();
 
-            assertThat(successor(scene.pledgedAt(named, END).react()).to()).isEqualTo(instance(named));
+            assertThat(successor(scene.detachedAt(named, END).react()).to()).isEqualTo(instance(named));
 
             var lost = withoutPrimary(END).hostVanishes(1).commanded(failoverTo(named));
-            assertThat(successor(lost.pledgedAt(2, END).pledgedAt(3, END).react())
+            assertThat(successor(lost.detachedAt(2, END).detachedAt(3, END).react())
                             .to())
                     .isEqualTo(instance(named));
         }
@@ -148,7 +148,7 @@ final class NonStrictOperationsTest {
                 .contains("pg-test-3 lacks WAL that pg-test-2 has", "--force");
 
         var scene = withoutPrimary(END).hostVanishes(1).commanded(failoverTo(3));
-        var started = successor(scene.pledgedAt(2, AHEAD).pledgedAt(3, END).react());
+        var started = successor(scene.detachedAt(2, AHEAD).detachedAt(3, END).react());
         assertThat(started.to()).isEqualTo(instance(2));
         assertThat(started.reason()).contains("pg-test-3 was named, but may lack a commit");
     }

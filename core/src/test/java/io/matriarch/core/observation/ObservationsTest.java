@@ -14,18 +14,18 @@ class ObservationsTest {
 
     @Test
     void knowsSinceWhenNobodyHoldsTheKey() {
-        var seen = Observations.none(START)
+        var observed = Observations.none(START)
                 .keySeen(absent(1, 5, 0), START.plusSeconds(1))
                 .keySeen(absent(1, 8, 0), START.plusSeconds(2));
-        assertThat(seen.keySince()).isEqualTo(START.plusSeconds(1));
+        assertThat(observed.keySince()).isEqualTo(START.plusSeconds(1));
     }
 
     @Test
     void noticesThatSomebodyHeldTheKeyBetweenTwoAnswers() {
-        var seen = Observations.none(START).keySeen(absent(1, 5, 0), START.plusSeconds(1));
-        assertThat(seen.keySeen(absent(2, 9, 0), START.plusSeconds(2)).keySince())
+        var observed = Observations.none(START).keySeen(absent(1, 5, 0), START.plusSeconds(1));
+        assertThat(observed.keySeen(absent(2, 9, 0), START.plusSeconds(2)).keySince())
                 .isEqualTo(START.plusSeconds(2));
-        assertThat(seen.keySeen(absent(1, 9, 7), START.plusSeconds(2)).keySince())
+        assertThat(observed.keySeen(absent(1, 9, 7), START.plusSeconds(2)).keySince())
                 .isEqualTo(START.plusSeconds(2));
     }
 

@@ -75,7 +75,7 @@ public final class Servers {
 
     private void report(int seq) {
         var last = (scene.state().isLedBy(instance(seq)) ? scene.primaryAt(seq, END) : scene.standbyAt(seq, END))
-                .seen()
+                .observed()
                 .node(instance(seq))
                 .report()
                 .orElseThrow();

@@ -66,7 +66,7 @@ class SilentAgentTest {
         var scene = expired(aCluster()).after(ofSeconds(5));
         scene.report(
                 1,
-                FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow()),
+                FrozenPrimary.report(scene.observed().node(instance(1)).postgres().orElseThrow()),
                 Optional.empty());
         assertThat(probed(scene, 4, Result.ACCEPTED)).isEqualTo("primary-frozen");
         assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("Promote");
@@ -76,7 +76,7 @@ class SilentAgentTest {
     void aFrozenPrimaryThatGetsTheKeyBackAtTheLastMomentHasTimeToThaw() {
         var scene = expired(aCluster());
         var frozen =
-                FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow());
+                FrozenPrimary.report(scene.observed().node(instance(1)).postgres().orElseThrow());
         scene.report(1, frozen, Optional.empty()).react();
 
         scene.after(ofSeconds(10)).leaderKeyHeldBy(1).report(1, frozen, Optional.empty());
@@ -89,7 +89,7 @@ class SilentAgentTest {
     void anAgentThatReturnsAtTheLastMomentHasHalfTheTimeOfAPromotion() {
         var scene = aCluster();
         var frozen =
-                FrozenPrimary.report(scene.seen().node(instance(1)).postgres().orElseThrow());
+                FrozenPrimary.report(scene.observed().node(instance(1)).postgres().orElseThrow());
         expired(scene.agentVanishes(1).agentVanishes(2).agentVanishes(3)).react();
 
         scene.after(ofSeconds(12)).attached(1).attached(2).attached(3);
@@ -125,7 +125,7 @@ class SilentAgentTest {
     @ValueSource(booleans = {false, true})
     void whenAllAgentsReturnThePrimarysHasTimeForItsServerAndTheLeaderKey(boolean hasSeenServer) {
         var scene = aQuorumCluster();
-        var running = scene.seen().node(instance(1)).postgres().orElseThrow();
+        var running = scene.observed().node(instance(1)).postgres().orElseThrow();
         expired(scene.agentVanishes(1).agentVanishes(2).agentVanishes(3)).react();
         scene.after(ofSeconds(100)).attached(1).attached(2).attached(3).after(ofSeconds(5));
         scene.report(1, hasSeenServer ? running : PostgresReport.of(ServerState.UNKNOWN), Optional.empty());
@@ -137,7 +137,7 @@ class SilentAgentTest {
     @Test
     void aNewAgentOfARunningPrimaryHasTimeForTheLeaderKey() {
         var scene = aQuorumCluster();
-        var running = scene.seen().node(instance(1)).postgres().orElseThrow();
+        var running = scene.observed().node(instance(1)).postgres().orElseThrow();
         expired(scene.agentVanishes(1)).react();
         scene.attached(1).after(ofSeconds(5)).report(1, running, Optional.empty());
 

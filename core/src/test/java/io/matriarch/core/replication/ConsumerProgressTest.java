@@ -24,15 +24,15 @@ class ConsumerProgressTest {
     @Test
     void aSlotMayBeDroppedOnlyOnceThatIsRecorded() {
         scene.withConditions(1, finding.as(Condition.Code.CONSUMER_AHEAD, ""));
-        assertThat(ConsumerProgress.message(scene.state(), scene.seen())).isEmpty();
+        assertThat(ConsumerProgress.message(scene.state(), scene.observed())).isEmpty();
 
         scene.react().react();
 
         assertThat(scene.recorded()).containsExactly(new ConsumerStopped(Scene.instance(1), finding, scene.now()));
-        assertThat(ConsumerProgress.message(scene.state(), scene.seen()))
+        assertThat(ConsumerProgress.message(scene.state(), scene.observed()))
                 .contains(new ToAgent.StopConsumers(List.of(finding)));
         scene.withConditions(1, finding.as(Condition.Code.CONSUMER_STOPPED, ""));
-        assertThat(ConsumerProgress.message(scene.state(), scene.seen())).isEmpty();
+        assertThat(ConsumerProgress.message(scene.state(), scene.observed())).isEmpty();
     }
 
     @Test
@@ -42,6 +42,6 @@ class ConsumerProgressTest {
                 .react();
 
         assertThat(scene.recorded()).containsExactly(new ConsumerUnverified(Scene.instance(1), finding, scene.now()));
-        assertThat(ConsumerProgress.message(scene.state(), scene.seen())).isEmpty();
+        assertThat(ConsumerProgress.message(scene.state(), scene.observed())).isEmpty();
     }
 }

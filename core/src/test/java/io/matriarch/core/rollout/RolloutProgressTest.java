@@ -222,7 +222,7 @@ class RolloutProgressTest {
         scene.happened(new SwitchoverAbandoned(switchover.operation(), new Epoch(2), "no checkpoint", scene.now()));
         var state = scene.state();
         assertThat(RolloutProgress.events(
-                        new DecisionContext(state, scene.seen(), scene.now(), () -> new OperationId("none")),
+                        new DecisionContext(state, scene.observed(), scene.now(), () -> new OperationId("none")),
                         ClusterDecider.RULES,
                         state.leader().orElseThrow()))
                 .singleElement()

@@ -102,12 +102,12 @@ class RotationProgressTest {
     void itDoesNotExpireDuringASwitchover() {
         var scene = aCluster().commanded(ROTATE);
         var deadline = scene.now().plus(RotationProgress.TIMEOUT);
-        assertThat(RotationProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), deadline)))
+        assertThat(RotationProgress.expired(DecisionContext.preview(scene.state(), scene.observed(), deadline)))
                 .isPresent();
 
         scene.commanded(new ClusterCommand.Switchover(Optional.empty()));
 
-        assertThat(RotationProgress.expired(DecisionContext.preview(scene.state(), scene.seen(), deadline)))
+        assertThat(RotationProgress.expired(DecisionContext.preview(scene.state(), scene.observed(), deadline)))
                 .isEmpty();
     }
 

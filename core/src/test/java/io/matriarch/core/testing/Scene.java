@@ -66,7 +66,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A cluster pg-test of three instances on the stage: pg-test-1 leads, the others stream, everybody is attached and well. Each
+ * A cluster pg-test of three instances on the stage: pg-test-1 leads, the others stream, all are attached and healthy. Each
  * method lets something happen; what is asserted is what the pure functions make of it.
  */
 public final class Scene {
@@ -87,7 +87,7 @@ public final class Scene {
     private final List<ClusterEvent> recorded = new ArrayList<>();
     private ClusterState state = ClusterState.unknown(CLUSTER);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private Observations seen = Observations.none(now);
+    private Observations observed = Observations.none(now);
     private long sequence;
     /** What the leader knows its standbys to have on disk. */
     private Optional<Lsn> acknowledged = Optional.empty();
@@ -106,7 +106,7 @@ public final class Scene {
     }
 
     /** The events that led to {@link #aCluster}. */
-    public static List<ClusterEvent> historyOfAWellCluster() {
+    public static List<ClusterEvent> historyOfAHealthyCluster() {
         var at = Instant.parse("2026-01-01T00:00:00Z");
         var bootstrap = new OperationId("bootstrap");
         var events = new ArrayList<ClusterEvent>();
@@ -123,14 +123,14 @@ public final class Scene {
     /** Declared, with nobody seen yet. */
     public static Scene aDeclaredCluster() {
         var scene = new Scene();
-        historyOfAWellCluster().stream().limit(4).forEach(scene::happenedQuietly);
+        historyOfAHealthyCluster().stream().limit(4).forEach(scene::happenedQuietly);
         return scene;
     }
 
-    /** Well in every respect. */
+    /** Healthy in every respect. */
     public static Scene aCluster() {
         var scene = new Scene();
-        historyOfAWellCluster().forEach(scene::happenedQuietly);
+        historyOfAHealthyCluster().forEach(scene::happenedQuietly);
         scene.leaderKeyHeldBy(1);
         for (var seq = 1; seq <= 3; seq++) {
             scene.attached(seq);
@@ -145,7 +145,7 @@ public final class Scene {
 
     public static Scene aStandbyClusterOf(UpstreamSpec upstream, ClusterSettings settings) {
         var scene = new Scene();
-        var history = historyOfAWellCluster();
+        var history = historyOfAHealthyCluster();
         var declared = settings.withInterior(settings.databaseSettings().from(upstream));
         scene.happenedQuietly(new ClusterRegistered(CLUSTER, declared, scene.now));
         history.stream().skip(1).forEach(scene::happenedQuietly);
@@ -192,8 +192,8 @@ public final class Scene {
         return state;
     }
 
-    public Observations seen() {
-        return seen;
+    public Observations observed() {
+        return observed;
     }
 
     public Instant now() {
@@ -253,30 +253,30 @@ public final class Scene {
     }
 
     public Scene attached(int seq) {
-        seen = seen.with(instance(seq), node -> node.attached(now));
+        observed = observed.with(instance(seq), node -> node.attached(now));
         return this;
     }
 
     /** Neither agent nor host answers. */
     public Scene hostVanishes(int seq) {
-        seen = seen.with(instance(seq), node -> node.detached(now, false, "no route to host"));
+        observed = observed.with(instance(seq), node -> node.detached(now, false, "no route to host"));
         return this;
     }
 
     /** The host lets us in, the agent is gone. */
     public Scene agentVanishes(int seq) {
-        seen = seen.with(instance(seq), node -> node.detached(now, true, "no agent"));
+        observed = observed.with(instance(seq), node -> node.detached(now, true, "no agent"));
         return this;
     }
 
     /** It has the journal, and has seen nothing yet. */
     public Scene anotherOrchestratorStarts() {
-        seen = Observations.none(now);
+        observed = Observations.none(now);
         return this;
     }
 
     public Scene fencedOverSsh(int seq) {
-        seen = seen.with(instance(seq), node -> node.fenced(now));
+        observed = observed.with(instance(seq), node -> node.fenced(now));
         return this;
     }
 
@@ -285,7 +285,7 @@ public final class Scene {
     }
 
     public Scene leaderKeyHeldBy(int seq, Epoch epoch) {
-        seen = seen.keySeen(new LeaderKey.Held(instance(seq).value(), epoch, 7, Optional.empty()), now);
+        observed = observed.keySeen(new LeaderKey.Held(instance(seq).value(), epoch, 7, Optional.empty()), now);
         return this;
     }
 
@@ -297,40 +297,40 @@ public final class Scene {
     /** What etcd says of the standbys of who holds the key. */
     public Scene recorded(int holder, StandbyRecord record, long revision) {
         var stored = Optional.of(new StoredStandbys(record, revision));
-        seen = seen.keySeen(new LeaderKey.Held(instance(holder).value(), record.epoch(), 7, stored), now);
+        observed = observed.keySeen(new LeaderKey.Held(instance(holder).value(), record.epoch(), 7, stored), now);
         return this;
     }
 
     public Scene leaseRunsOut() {
         // etcd still has the epoch that a new orchestrator has not seen yet.
-        var recorded = seen.recordedEpoch().equals(Epoch.NONE)
+        var recorded = observed.recordedEpoch().equals(Epoch.NONE)
                 ? state.leader().map(Leadership::epoch).orElse(Epoch.NONE)
-                : seen.recordedEpoch();
-        seen = seen.keySeen(new LeaderKey.Absent(recorded, 8).withStandbys(seen.key().standbys()), now);
+                : observed.recordedEpoch();
+        observed = observed.keySeen(new LeaderKey.Absent(recorded, 8).withStandbys(observed.key().standbys()), now);
         return this;
     }
 
     /** The key is free, and that instance held it last. */
     public Scene leaseRunsOutFor(int seq) {
         var last = Optional.of(instance(seq).value());
-        seen = seen.keySeen(
-                new LeaderKey.Absent(seen.recordedEpoch(), 8, seen.key().standbys(), 0, Optional.empty(), last), now);
+        observed = observed.keySeen(
+                new LeaderKey.Absent(observed.recordedEpoch(), 8, observed.key().standbys(), 0, Optional.empty(), last), now);
         return this;
     }
 
     /** Somebody deletes what etcd has of the standbys. */
     public Scene recordIsDeleted() {
-        seen = seen.keySeen(new LeaderKey.Absent(state.epoch(), 8), now);
+        observed = observed.keySeen(new LeaderKey.Absent(state.epoch(), 8), now);
         return this;
     }
 
     public Scene etcdIsEmptied() {
-        seen = seen.keySeen(new LeaderKey.Absent(Epoch.NONE, 8), now);
+        observed = observed.keySeen(new LeaderKey.Absent(Epoch.NONE, 8), now);
         return this;
     }
 
     public Scene etcdFallsSilent() {
-        seen = seen.keySeen(new LeaderKey.Unknown("no answer"), now);
+        observed = observed.keySeen(new LeaderKey.Unknown("no answer"), now);
         return this;
     }
 
@@ -363,7 +363,7 @@ public final class Scene {
         var last = lastReport(seq);
         var report = last.withLagging(
                 Optional.of(Stream.of(standbys).map(Scene::instance).toList()));
-        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 
@@ -377,9 +377,9 @@ public final class Scene {
     }
 
     private Scene ailingAt(int seq, String lsn, HealthCondition ailment) {
-        var before = seen;
+        var before = observed;
         primaryAt(seq, lsn);
-        seen = before;
+        observed = before;
         return said(seq, Optional.of(ailment), Optional.empty());
     }
 
@@ -428,8 +428,8 @@ public final class Scene {
         return said(seq, lastReport(seq).postgres().with(parameters), Optional.empty(), Optional.empty());
     }
 
-    /** What it said last, and this appeal, its own or another's. */
-    public Scene appealing(int seq, FailsafeRequest appeal) {
+    /** What it said last, and this failsafe request, its own or another's. */
+    public Scene withFailsafeRequest(int seq, FailsafeRequest appeal) {
         return said(seq, lastReport(seq).ailment(), Optional.of(appeal));
     }
 
@@ -437,9 +437,9 @@ public final class Scene {
         return said(seq, lastReport(seq).postgres(), ailment, appeal);
     }
 
-    public Scene withTrouble(int seq, Condition trouble) {
+    public Scene withHealthCondition(int seq, Condition condition) {
         var last = lastReport(seq);
-        return said(seq, last.postgres(), last.ailment(), last.appeal(), List.of(trouble));
+        return said(seq, last.postgres(), last.ailment(), last.appeal(), List.of(condition));
     }
 
     private Scene said(
@@ -457,7 +457,7 @@ public final class Scene {
         var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), server, last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle()).with().pledged(last.pledged()).ailment(ailment).troubles(conditions.stream().map(Condition::legacyText).toList()).appeal(appeal).archive(last.archive()).build()
                 .withConditions(Optional.of(conditions).filter(all -> !all.isEmpty()));
         reports.put(instance(seq), report);
-        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 
@@ -467,7 +467,7 @@ public final class Scene {
 
     /** The leader has confirmed that it streams. */
     public Scene streamed(int seq) {
-        seen = seen.with(instance(seq), node -> node.streaming(now));
+        observed = observed.with(instance(seq), node -> node.streaming(now));
         return this;
     }
 
@@ -477,7 +477,7 @@ public final class Scene {
     }
 
     /** The same while its WAL receiver still waits. */
-    public Scene unheardStandbyAt(int seq, String lsn, Duration silence) {
+    public Scene waitingReceiverAt(int seq, String lsn, Duration silence) {
         report(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, true, silence), Optional.empty());
         var probe = new HostProbe(new NodeAddress("10.10.10.11"), HostProbe.Result.NO_ANSWER);
         return adding(seq, Optional.of(probe), Optional.empty());
@@ -498,7 +498,7 @@ public final class Scene {
         var last = lastReport(seq);
         var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle()).with().pledged(last.pledged()).ailment(last.ailment()).troubles(last.troubles()).appeal(last.appeal()).archive(last.archive()).probe(probe).awaitsFirstWrite(awaitsFirstWrite).build();
         reports.put(instance(seq), report);
-        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 
@@ -526,7 +526,7 @@ public final class Scene {
     public Scene withClients(int seq, ClientsReport clients) {
         var report = lastReport(seq).withClients(clients);
         reports.put(instance(seq), report);
-        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 
@@ -535,26 +535,26 @@ public final class Scene {
         var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle(), last.pledged(), last.ailment(), last.troubles(), last.appeal(), last.archive(), last.probe(), last.awaitsFirstWrite(), Optional.empty(), storage, site, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty())
                 .withConditions(last.conditions());
         reports.put(instance(seq), report);
-        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 
     /** The lease has expired, and etcd says that the standbys of {@code seq} may lag by more than pg_rpo. */
     public Scene leaseRunsOutWithLagOf(int seq) {
-        seen = seen.keySeen(
-                new LeaderKey.Absent(seen.recordedEpoch(), 8).withAhead(Optional.of(instance(seq).value())),
+        observed = observed.keySeen(
+                new LeaderKey.Absent(observed.recordedEpoch(), 8).withAhead(Optional.of(instance(seq).value())),
                 now);
         return this;
     }
 
-    /** A standby that has pledged the last epoch and receives from nobody. */
-    public Scene pledgedAt(int seq, String lsn) {
-        return pledged(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, false));
+    /** A standby that has persisted the last epoch and receives from nobody. */
+    public Scene detachedAt(int seq, String lsn) {
+        return detached(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, false));
     }
 
     /** The same of one with the data directory of another cluster. */
-    public Scene pledgedWithForeignDataAt(int seq, String lsn) {
-        return pledged(
+    public Scene detachedWithForeignDataAt(int seq, String lsn) {
+        return detached(
                 seq,
                 new PostgresReport(
                         ServerState.STOPPED,
@@ -570,16 +570,16 @@ public final class Scene {
     }
 
     /** The same of one whose PostgreSQL does not run. */
-    public Scene pledgedStoppedAt(int seq, String lsn) {
-        return pledged(seq, server(ServerState.STOPPED, Optional.of(ServerRole.STANDBY), lsn, false));
+    public Scene detachedStoppedAt(int seq, String lsn) {
+        return detached(seq, server(ServerState.STOPPED, Optional.of(ServerRole.STANDBY), lsn, false));
     }
 
-    /** A leader whose PostgreSQL has ended, and who has pledged the last epoch. */
-    public Scene pledgedLeaderAt(int seq, String endOfWal) {
-        return pledged(seq, server(ServerState.CRASHED, Optional.empty(), endOfWal, false));
+    /** A leader whose PostgreSQL has ended, and who has persisted the last epoch. */
+    public Scene detachedLeaderAt(int seq, String endOfWal) {
+        return detached(seq, server(ServerState.CRASHED, Optional.empty(), endOfWal, false));
     }
 
-    private Scene pledged(int seq, PostgresReport server) {
+    private Scene detached(int seq, PostgresReport server) {
         var epoch = state.epoch();
         return report(seq, epoch, server, Optional.empty(), List.of(), Optional.of(epoch));
     }
@@ -718,7 +718,7 @@ public final class Scene {
         sequence++;
         var report = new AgentReport(sequence, instance(seq), accepted, server, held, held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO, Optional.empty(), outcomes, Optional.empty()).withPledged(pledged);
         reports.put(instance(seq), report);
-        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 
@@ -760,13 +760,13 @@ public final class Scene {
     }
 
     public Assessment assessed() {
-        return FailoverPolicy.assess(state, seen, now);
+        return FailoverPolicy.assess(state, observed, now);
     }
 
     /** Lets the reactions run until they have nothing more to do; what they recorded is in {@link #recorded}. */
     public Scene react() {
         for (var step = 0; step < 50; step++) {
-            var reaction = ClusterReactions.react(state, seen, now, ids);
+            var reaction = ClusterReactions.react(state, observed, now, ids);
             if (reaction.events().isEmpty()) {
                 return this;
             }
@@ -776,7 +776,7 @@ public final class Scene {
     }
 
     public Decision decide(ClusterCommand command) {
-        return ClusterDecider.decide(state, command, seen, now, ids);
+        return ClusterDecider.decide(state, command, observed, now, ids);
     }
 
     /** Carries out a command that has to be accepted. */
@@ -787,7 +787,7 @@ public final class Scene {
     /** The same with {@code --no-terminate}. */
     public Scene commandedWithoutTermination(ClusterCommand command) {
         var request = new CommandRequest(command, new CommandRequest.Options(false, false, true, Optional.empty()));
-        return carriedOut(ClusterDecider.decide(new DecisionContext(state, seen, now, ids), request));
+        return carriedOut(ClusterDecider.decide(new DecisionContext(state, observed, now, ids), request));
     }
 
     private Scene carriedOut(Decision decision) {
@@ -812,7 +812,7 @@ public final class Scene {
                 .conditions(Optional.of(List.of(conditions)))
                 .build();
         reports.put(instance(seq), report);
-        seen = seen.with(instance(seq), node -> node.reported(report, now));
+        observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
     }
 }

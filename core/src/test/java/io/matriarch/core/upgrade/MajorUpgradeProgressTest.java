@@ -115,12 +115,12 @@ final class MajorUpgradeProgressTest {
                 now,
                 List.of(),
                 now));
-        scene.pledgedStoppedAt(2, "0/3000000").pledgedStoppedAt(3, "0/4000000");
+        scene.detachedStoppedAt(2, "0/3000000").detachedStoppedAt(3, "0/4000000");
 
         assertThat(new DetachedStandbys(
                                 scene.state(),
                                 instance(1),
-                                scene.seen(),
+                                scene.observed(),
                                 scene.state().epoch())
                         .best(record))
                 .isNotEqualTo(Optional.of(instance(3)));
@@ -170,7 +170,7 @@ final class MajorUpgradeProgressTest {
         assertThat(ClusterDecider.decide(
                         scene.state(),
                         new ClusterCommand.Abort(Optional.empty(), true),
-                        scene.seen(),
+                        scene.observed(),
                         scene.now(),
                         () -> new OperationId("unused")))
                 .isInstanceOf(Decision.Refused.class);
@@ -519,7 +519,7 @@ final class MajorUpgradeProgressTest {
     @Test
     void anAgentThatNeverAnswersIsNamed() {
         var scene = started(false).scene.after(MajorUpgradeProgress.CHECK_TIMEOUT);
-        var events = ClusterReactions.react(scene.state(), scene.seen(), scene.now(), () -> new OperationId("next"))
+        var events = ClusterReactions.react(scene.state(), scene.observed(), scene.now(), () -> new OperationId("next"))
                 .events();
         events.forEach(scene::happened);
 

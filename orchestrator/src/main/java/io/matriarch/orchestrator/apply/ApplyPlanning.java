@@ -344,7 +344,7 @@ final class ApplyPlanning {
             plans.put(
                     name,
                     switch (ClusterDecider.decide(
-                            context.state(), command, context.observations(), context.now(), context.ids())) {
+                            context.state(), command, context.observed(), context.now(), context.ids())) {
                         case Decision.Accepted accepted ->
                             Planner.of(
                                     ClusterDecider.RULES,

@@ -262,7 +262,7 @@ public final class HandoverResource {
     private static List<Destruction> droppedAtRelease(DecisionContext context, boolean toPatroni) {
         var state = context.state();
         var copies = state.leader().filter(_ -> state.instances().size() > 1).stream()
-                .flatMap(leader -> context.observations().node(leader.instance()).postgres().stream())
+                .flatMap(leader -> context.observed().node(leader.instance()).postgres().stream())
                 .flatMap(server -> server.userSlots().ready().stream())
                 .map(name -> slot(name + " on the standbys, unless Patroni keeps it; the primary's stays"));
         var replaced = context.members(_ -> toPatroni).stream()

@@ -139,7 +139,7 @@ public record RestorePlanning(ClusterGateway gateway, IncidentLogs logs, Instant
 
     /** Runs the cluster's decider, so that a refusal is found before the repositories are read. */
     public static Decision decide(DecisionContext context, ClusterCommand command) {
-        return ClusterDecider.decide(context.state(), command, context.observations(), context.now(), context.ids());
+        return ClusterDecider.decide(context.state(), command, context.observed(), context.now(), context.ids());
     }
 
     /** @throws Rejection if the cluster would refuse the command */

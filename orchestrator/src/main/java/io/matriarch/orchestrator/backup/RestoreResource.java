@@ -220,13 +220,13 @@ public record RestoreResource(RestorePlanning planning) {
         var subscriptions =
                 primaryFirst(
                                 context,
-                                id -> context.observations()
+                                id -> context.observed()
                                         .node(id)
                                         .currentReport()
                                         .isPresent())
                         .stream()
                         .flatMap(
-                                id -> context.observations().node(id).storage().integrityOrNone().durability().stream())
+                                id -> context.observed().node(id).storage().integrityOrNone().durability().stream())
                         .map(DurabilityReport::subscriptions)
                         .findFirst();
         if (subscriptions.isEmpty()) {

@@ -25,8 +25,8 @@ public final class CatalogRelay {
         this.send = send;
     }
 
-    public void direct(ClusterState state, Observations seen, Instant now) {
-        var message = CatalogProgress.message(DecisionContext.preview(state, seen, now));
+    public void direct(ClusterState state, Observations observed, Instant now) {
+        var message = CatalogProgress.message(DecisionContext.preview(state, observed, now));
         if (message.isPresent() && (!message.equals(sent) || ClockWatch.isDueAgain(sentAt, REPEAT, now))) {
             sentAt = now;
             send.accept(state.leader().orElseThrow().instance(), message.get());

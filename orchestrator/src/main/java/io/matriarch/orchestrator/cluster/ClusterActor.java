@@ -100,7 +100,7 @@ public final class ClusterActor
         long incarnation();
     }
 
-    record FromNode(NodeEvent news, long number, long incarnation, long sentNanos) implements Callback {}
+    record FromNode(NodeEvent nodeEvent, long number, long incarnation, long sentNanos) implements Callback {}
 
     record KeySeen(LeaderKey key, long incarnation) implements Callback {}
 
@@ -283,7 +283,7 @@ public final class ClusterActor
     }
 
     private ReplyEffect<ClusterEvent, ClusterState> onFromNode(ClusterState state, FromNode message) {
-        var repeated = reconciler.isRepeated(message.news());
+        var repeated = reconciler.isRepeated(message.nodeEvent());
         var events = reconciler.observe(state, message);
         if (!events.isEmpty()) {
             return record(events);

@@ -107,10 +107,10 @@ final class DeciderKey {
     }
 
     /** Takes the next step in etcd. Returns events of agents that have to be persisted before anything else. */
-    List<ClusterEvent> advance(ClusterState state, long sequence, Observations seen, Instant now) {
+    List<ClusterEvent> advance(ClusterState state, long sequence, Observations observed, Instant now) {
         noticeStall(state, sequence);
         answerPauses();
-        var highest = highestEpoch(seen);
+        var highest = highestEpoch(observed);
         if (highestSeen.isBefore(highest)) {
             highestSeen = highest;
             highestSeenAt = ticker.nanos();
@@ -123,9 +123,9 @@ final class DeciderKey {
         }
         if (!calling) {
             if (isHeld()) {
-                maintain(state, sequence, seen);
+                maintain(state, sequence, observed);
             } else {
-                tryToAcquire(state, sequence, seen, now);
+                tryToAcquire(state, sequence, observed, now);
             }
         }
         return List.of();
@@ -140,10 +140,10 @@ final class DeciderKey {
         lastRun = Optional.of(new LastRun(ticker.nanos(), sequence));
     }
 
-    private void maintain(ClusterState state, long sequence, Observations seen) {
+    private void maintain(ClusterState state, long sequence, Observations observed) {
         var held = lease.orElseThrow();
         var ttl = ttl(state);
-        if (!isWanted(state, seen)) {
+        if (!isWanted(state, observed)) {
             LOG.info("{}: releasing the decider key, so that the agents can fail over", state.name());
             release();
         } else if (!isStored(sequence) && !isOlder(held.renewedAt(), ttl.dividedBy(2))) {
@@ -153,15 +153,15 @@ final class DeciderKey {
         }
     }
 
-    private void tryToAcquire(ClusterState state, long sequence, Observations seen, Instant now) {
+    private void tryToAcquire(ClusterState state, long sequence, Observations observed, Instant now) {
         var view = reading.filter(last -> !isOlder(last.sentAt(), TIMEOUT)).map(Reading::view);
         if (view.isPresent() && unimported(state, sequence, view.get()) > 0) {
             readLog(state, view.get());
         } else if (view.isPresent()
-                && isWanted(state, seen)
+                && isWanted(state, observed)
                 && mayAcquire(sequence, view.get())
                 && !isCatchingUp(state)
-                && (view.get().agent().isEmpty() || mayReplaceAgent(state, seen, now))) {
+                && (view.get().agent().isEmpty() || mayReplaceAgent(state, observed, now))) {
             if (lease.filter(unused -> !isOlder(unused.renewedAt(), ttl(state).dividedBy(2)))
                     .isPresent()) {
                 store(state, sequence);
@@ -169,16 +169,16 @@ final class DeciderKey {
                 grant(ttl(state));
             }
         } else {
-            var pause = reading.isEmpty() || isWanted(state, seen) ? RETRY : WatchRule.POLL;
+            var pause = reading.isEmpty() || isWanted(state, observed) ? RETRY : WatchRule.POLL;
             if (endedAt.filter(at -> !isOlder(at, pause)).isEmpty()) {
                 readKeys(protocol.read());
             }
         }
     }
 
-    private static Epoch highestEpoch(Observations seen) {
-        var highest = seen.recordedEpoch();
-        for (var node : seen.nodes().values()) {
+    private static Epoch highestEpoch(Observations observed) {
+        var highest = observed.recordedEpoch();
+        for (var node : observed.nodes().values()) {
             var accepted = node.report().map(AgentReport::accepted).orElse(highest);
             highest = highest.isBefore(accepted) ? accepted : highest;
         }
@@ -189,10 +189,10 @@ final class DeciderKey {
      * An orchestrator without reports from any agent cannot decide, and holds the key only to store what a command has
      * changed. One with an outdated journal would overwrite a newer state.
      */
-    private boolean isWanted(ClusterState state, Observations seen) {
-        var hasReports = seen.nodes().values().stream()
+    private boolean isWanted(ClusterState state, Observations observed) {
+        var hasReports = observed.nodes().values().stream()
                 .anyMatch(node -> node.currentReport().isPresent());
-        return (hasReports || !isStored(commandedAt)) && !JournalGap.exists(state, seen);
+        return (hasReports || !isStored(commandedAt)) && !JournalGap.exists(state, observed);
     }
 
     /**
@@ -215,11 +215,11 @@ final class DeciderKey {
     }
 
     /** An agent keeps the key until this orchestrator has reports from every member, or has had time to get them. */
-    private boolean mayReplaceAgent(ClusterState state, Observations seen, Instant now) {
+    private boolean mayReplaceAgent(ClusterState state, Observations observed, Instant now) {
         return !isStored(commandedAt)
                 || state.instances().keySet().stream()
-                        .allMatch(id -> seen.node(id).currentReport().isPresent())
-                || seen.attachedSince()
+                        .allMatch(id -> observed.node(id).currentReport().isPresent())
+                || observed.attachedSince()
                         .filter(since -> !now.isBefore(since.plus(tolerance(state))))
                         .isPresent();
     }
@@ -247,7 +247,7 @@ final class DeciderKey {
     }
 
     /** Whether agents decide, or may have decided something that is not in the journal yet. */
-    private boolean isBehindAgents(ClusterState state, long sequence, Observations seen) {
+    private boolean isBehindAgents(ClusterState state, long sequence, Observations observed) {
         if (isHeld()) {
             return !isConfirmed(state);
         }
@@ -265,9 +265,9 @@ final class DeciderKey {
         // Once agents have decided, they continue until the key is taken back. An outdated journal is exempt, so that
         // it can record that it is outdated.
         return isUnexplained
-                || (isAhead(view, state) && isWanted(state, seen))
+                || (isAhead(view, state) && isWanted(state, observed))
                 || unimported(state, sequence, view) > 0
-                || (view.entries() > 0 && continues(state, sequence, view) && !JournalGap.exists(state, seen));
+                || (view.entries() > 0 && continues(state, sequence, view) && !JournalGap.exists(state, observed));
     }
 
     /** A restored or new journal can import neither an agent's decisions nor a later epoch, so it has to acquire the key first. */
@@ -279,15 +279,15 @@ final class DeciderKey {
     }
 
     /** Whether the actor may record and order anything now. Without etcd it may, since a primary then depends on it, unless agents are ahead. */
-    boolean mayReact(ClusterState state, long sequence, Observations seen) {
+    boolean mayReact(ClusterState state, long sequence, Observations observed) {
         var hasAsked =
                 endedAt.filter(at -> !isOlder(at, ttl(state).plus(TIMEOUT))).isPresent();
-        return isConfirmed(state) || (hasAsked && !isBehindAgents(state, sequence, seen) && !isAcquiring(state, seen));
+        return isConfirmed(state) || (hasAsked && !isBehindAgents(state, sequence, observed) && !isAcquiring(state, observed));
     }
 
     /** An agent may be about to acquire the free key too. */
-    private boolean isAcquiring(ClusterState state, Observations seen) {
-        return reading.filter(last -> last.view().holder().isEmpty()).isPresent() && isWanted(state, seen);
+    private boolean isAcquiring(ClusterState state, Observations observed) {
+        return reading.filter(last -> last.view().holder().isEmpty()).isPresent() && isWanted(state, observed);
     }
 
     /** Whether agents may be told of the leader change in {@code state}: etcd has reserved its epoch for it. */
@@ -313,14 +313,14 @@ final class DeciderKey {
      * While agents decide, the state here may be outdated, so only commands that do not depend on which instance is
      * primary are accepted.
      */
-    Optional<Refusal> refusal(ClusterState state, long sequence, Observations seen, ClusterCommand command) {
+    Optional<Refusal> refusal(ClusterState state, long sequence, Observations observed, ClusterCommand command) {
         var isSafe = command instanceof ClusterCommand.Pause
                 || command instanceof ClusterCommand.Resume
                 || Requested.of(command) == Requested.APPLY;
         // After a short stall the command is still accepted, because a leader change has to be stored in etcd before
         // any agent hears of it.
         var isRecent = isHeld() && !isOlder(lease.orElseThrow().renewedAt(), tolerance(state));
-        return isSafe || isRecent || !isBehindAgents(state, sequence, seen)
+        return isSafe || isRecent || !isBehindAgents(state, sequence, observed)
                 ? Optional.empty()
                 : Optional.of(
                         new Refusal.NotReady(

@@ -67,7 +67,7 @@ public final class FailoverWarmup {
     private final IdGenerator ids = () -> new OperationId("rehearsal");
     private Instant now = Instant.EPOCH;
     private ClusterState state = ClusterState.unknown(CLUSTER);
-    private Observations seen = Observations.none(now);
+    private Observations observed = Observations.none(now);
     private Optional<InstanceId> crashed = Optional.empty();
     private final List<ClusterEvent> events = new ArrayList<>();
     private long reports;
@@ -123,11 +123,11 @@ public final class FailoverWarmup {
                         new InstanceSpec(id, address(id), id.seq() == 1 ? DeclaredRole.PRIMARY : DeclaredRole.REPLICA))
                 .toList();
         var spec = new ClusterSpec(CLUSTER, settings.withRtoAndRpo(settings.rto(), rpoBytes), specs);
-        if (ClusterDecider.decide(state, new ClusterCommand.Apply(spec), seen, now, ids)
+        if (ClusterDecider.decide(state, new ClusterCommand.Apply(spec), observed, now, ids)
                 instanceof Decision.Accepted accepted) {
             accepted.events().forEach(this::record);
         }
-        seen = seen.keySeen(new LeaderKey.Absent(Epoch.NONE, 1), now);
+        observed = observed.keySeen(new LeaderKey.Absent(Epoch.NONE, 1), now);
         for (var id : instances) {
             var empty = new AgentReport(
                     0,
@@ -139,8 +139,8 @@ public final class FailoverWarmup {
                     Optional.empty(),
                     List.of(),
                     Optional.empty());
-            seen = NodeObservations.add(state, seen, new NodeEvent.Attached(id), now);
-            seen = NodeObservations.add(state, seen, new NodeEvent.Reported(id, empty), now);
+            observed = NodeObservations.add(state, observed, new NodeEvent.Attached(id), now);
+            observed = NodeObservations.add(state, observed, new NodeEvent.Reported(id, empty), now);
         }
     }
 
@@ -159,10 +159,10 @@ public final class FailoverWarmup {
                 var order = ProtocolJson.read(ProtocolJson.write(new ToAgent.Assign(assignment)), ToAgent.class);
                 var answer = new FromAgent.Reported(report(id, ((ToAgent.Assign) order).assignment()));
                 var heard = ProtocolJson.read(ProtocolJson.write(answer), FromAgent.class);
-                seen = NodeObservations.add(
-                        state, seen, new NodeEvent.Reported(id, ((FromAgent.Reported) heard).report()), now);
+                observed = NodeObservations.add(
+                        state, observed, new NodeEvent.Reported(id, ((FromAgent.Reported) heard).report()), now);
             });
-            ClusterReactions.react(state, seen, now, ids).events().forEach(this::record);
+            ClusterReactions.react(state, observed, now, ids).events().forEach(this::record);
         }
     }
 
@@ -181,7 +181,7 @@ public final class FailoverWarmup {
         var detaches = assignment instanceof Assignment.Detach;
         var epoch = assignment.epoch();
         if (leads) {
-            seen = seen.keySeen(
+            observed = observed.keySeen(
                     new LeaderKey.Held(
                             id.value(),
                             epoch,

@@ -48,18 +48,18 @@ public final class HandoverDriver {
     }
 
     /** The reaction that replaces all others; empty if the usual reactions apply. */
-    public Optional<Reaction> react(ClusterState state, Observations seen, Instant now, IdGenerator ids) {
+    public Optional<Reaction> react(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
         return state.handover()
                 .map(handover -> {
-                    var recovery = new HandoverRecovery(new DecisionContext(state, seen, now, ids), handover).events();
-                    return recovery.isEmpty() ? events(state, handover, seen, now) : recovery;
+                    var recovery = new HandoverRecovery(new DecisionContext(state, observed, now, ids), handover).events();
+                    return recovery.isEmpty() ? events(state, handover, observed, now) : recovery;
                 })
                 .filter(events -> !events.isEmpty() || ClusterCondition.suspendsFailover(state))
                 .map(events -> new Reaction(events, new TreeSet<>()));
     }
 
-    private List<ClusterEvent> events(ClusterState state, Handover handover, Observations seen, Instant now) {
-        var progress = new HandoverProgress(state, seen, now);
+    private List<ClusterEvent> events(ClusterState state, Handover handover, Observations observed, Instant now) {
+        var progress = new HandoverProgress(state, observed, now);
         var outcome = result.filter(last -> last.belongsTo(handover)).map(Result::outcome);
         result = Optional.empty();
         if (outcome.isPresent()) {

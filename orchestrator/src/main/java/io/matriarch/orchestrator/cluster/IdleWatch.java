@@ -48,7 +48,7 @@ final class IdleWatch implements NodeListener {
     /** Dropped when the actor is woken, so the decider key expires if it then does not run. */
     private @Nullable IdleState idleState;
 
-    private @Nullable Observations seen;
+    private @Nullable Observations observed;
     private long sent;
 
     /**
@@ -74,46 +74,46 @@ final class IdleWatch implements NodeListener {
             return false;
         }
         idleState = offered;
-        seen = observations;
+        observed = observations;
         return true;
     }
 
     /** Returns the observations if it had taken over. */
     synchronized Optional<Observations> end() {
-        var last = Optional.ofNullable(seen);
+        var last = Optional.ofNullable(observed);
         idleState = null;
-        seen = null;
+        observed = null;
         return last;
     }
 
     /** Lets the actor read the observations that are kept here, or else its {@code own}. */
     synchronized <T> T read(Observations own, Function<Observations, T> reader) {
-        return reader.apply(seen == null ? own : seen);
+        return reader.apply(observed == null ? own : observed);
     }
 
     @Override
-    public synchronized void accept(NodeEvent news) {
+    public synchronized void accept(NodeEvent nodeEvent) {
         idleState = null;
-        late.remove(news.instance());
-        actor.accept(news, ++sent);
+        late.remove(nodeEvent.instance());
+        actor.accept(nodeEvent, ++sent);
     }
 
     @Override
     public synchronized boolean takesHeartbeat(NodeEvent.Reported reported) {
         var lent = idleState;
-        if (lent == null || seen == null || !NodeObservations.isRepeated(seen, reported)) {
+        if (lent == null || observed == null || !NodeObservations.isRepeated(observed, reported)) {
             return false;
         }
         var now = lent.clock().instant();
         var id = reported.instance();
-        var next = NodeObservations.add(lent.state(), seen, reported, now);
-        var isLate = !seen.node(id)
+        var next = NodeObservations.add(lent.state(), observed, reported, now);
+        var isLate = !observed.node(id)
                 .reportedAfter(now.minus(Timings.of(lent.state().settings()).lateReport()));
-        if (isLate || Idleness.figuresMatter(seen.node(id), next.node(id))) {
+        if (isLate || Idleness.figuresMatter(observed.node(id), next.node(id))) {
             interrupt();
             return false;
         }
-        seen = next;
+        observed = next;
         // A stall that ends with heartbeats must still delay a decision on the reports behind them.
         var _ = lent.stall().isCatchingUp(now);
         if (lent.state().isLedBy(id)) {
@@ -128,7 +128,7 @@ final class IdleWatch implements NodeListener {
                 && lent.clockWatch().correction(context, lent.clock().gap()).isEmpty()) {
             lent.key()
                     .ifPresent(
-                            key -> key.advance(lent.state(), lent.sequence(), context.observations(), context.now()));
+                            key -> key.advance(lent.state(), lent.sequence(), context.observed(), context.now()));
         } else {
             interrupt();
         }

@@ -28,11 +28,11 @@ public final class JobRelay {
         this.send = send;
     }
 
-    public void direct(ClusterState state, Observations seen, Instant now) {
+    public void direct(ClusterState state, Observations observed, Instant now) {
         if (state.isOutdated()) {
             return;
         }
-        var wanted = JobAssignments.of(DecisionContext.preview(state, seen, now));
+        var wanted = JobAssignments.of(DecisionContext.preview(state, observed, now));
         sent.forEach((id, last) -> {
             if (!wanted.containsKey(id) && !last.orders().equals(JobOrders.NONE)) {
                 send.accept(id, new ToAgent.Jobs(JobOrders.NONE));

@@ -12,8 +12,8 @@ record Mailbox(ActorRef<ClusterActor.Message> actor, long incarnation) {
     /** Supervisors send straight to the actor, because a message adapter would add a step to each message. */
     IdleWatch idleWatch(ClusterDependencies dependencies) {
         return new IdleWatch(
-                (news, number) -> actor.tell(new ClusterActor.FromNode(
-                        news, number, incarnation, dependencies.ticker().nanos())),
+                (nodeEvent, number) -> actor.tell(new ClusterActor.FromNode(
+                        nodeEvent, number, incarnation, dependencies.ticker().nanos())),
                 () -> actor.tell(ClusterActor.Tick.TICK));
     }
 

@@ -15,21 +15,21 @@ final class NodeObservations {
 
     private NodeObservations() {}
 
-    static Observations add(ClusterState state, Observations seen, NodeEvent news, Instant now) {
-        var id = news.instance();
+    static Observations add(ClusterState state, Observations observed, NodeEvent nodeEvent, Instant now) {
+        var id = nodeEvent.instance();
         if (state.instance(id).isEmpty()) {
-            return seen.without(id);
+            return observed.without(id);
         }
-        return switch (news) {
-            case NodeEvent.Attached n -> seen.with(id, node -> node.attached(now));
-            case NodeEvent.Reported n -> ReportIntake.add(state, seen, id, n.report(), now);
-            case NodeEvent.Detached n -> seen.with(id, node -> node.detached(now, hostAnswers(n.reach()), n.why()));
-            case NodeEvent.Progress n -> seen.with(id, node -> node.withActivity(n.step()));
-            case NodeEvent.StaleEpoch n -> seen;
-            case NodeEvent.Upgrade n -> seen;
-            case NodeEvent.Rejected n -> seen;
-            case NodeEvent.Requested n -> seen;
-            case NodeEvent.FenceEnded n -> fenceEnded(seen, id, n.outcome(), now);
+        return switch (nodeEvent) {
+            case NodeEvent.Attached n -> observed.with(id, node -> node.attached(now));
+            case NodeEvent.Reported n -> ReportIntake.add(state, observed, id, n.report(), now);
+            case NodeEvent.Detached n -> observed.with(id, node -> node.detached(now, hostAnswers(n.reach()), n.why()));
+            case NodeEvent.Progress n -> observed.with(id, node -> node.withActivity(n.step()));
+            case NodeEvent.StaleEpoch n -> observed;
+            case NodeEvent.Upgrade n -> observed;
+            case NodeEvent.Rejected n -> observed;
+            case NodeEvent.Requested n -> observed;
+            case NodeEvent.FenceEnded n -> fenceEnded(observed, id, n.outcome(), now);
         };
     }
 
@@ -42,21 +42,21 @@ final class NodeObservations {
     }
 
     /** A host that the fence cannot log in to counts as not answering, whatever was observed before. */
-    private static Observations fenceEnded(Observations seen, InstanceId id, FenceOutcome outcome, Instant now) {
+    private static Observations fenceEnded(Observations observed, InstanceId id, FenceOutcome outcome, Instant now) {
         return switch (outcome) {
-            case FenceOutcome.Fenced f -> seen.with(id, node -> node.fenced(now));
-            case FenceOutcome.Unreachable u -> seen.with(id, node -> node.detached(now, false, u.why()));
-            case FenceOutcome.Failed f -> seen;
-            case FenceOutcome.TimedOut t -> seen;
+            case FenceOutcome.Fenced f -> observed.with(id, node -> node.fenced(now));
+            case FenceOutcome.Unreachable u -> observed.with(id, node -> node.detached(now, false, u.why()));
+            case FenceOutcome.Failed f -> observed;
+            case FenceOutcome.TimedOut t -> observed;
         };
     }
 
     /** Whether an attached agent's report differs from its last one only in its figures. */
-    static boolean isRepeated(Observations seen, NodeEvent news) {
-        if (!(news instanceof NodeEvent.Reported(var instance, var report))) {
+    static boolean isRepeated(Observations observed, NodeEvent nodeEvent) {
+        if (!(nodeEvent instanceof NodeEvent.Reported(var instance, var report))) {
             return false;
         }
-        var node = seen.node(instance);
+        var node = observed.node(instance);
         return node.contact() instanceof Contact.Attached(var since)
                 && node.reportedAfter(since)
                 && node.report().filter(report::differsOnlyInNumbers).isPresent();

@@ -105,36 +105,36 @@ final class NodeSupervisors {
      * Brings all supervisors in line with the state. Called for every tick and report, mostly with an unchanged state.
      */
     @SuppressWarnings("ReferenceEquality") // an equal copy of the state is only processed again, which is harmless
-    void direct(ClusterState state, Observations seen, Instant now) {
-        if (state != directed || JournalGap.doubtsLeader(state, seen, now)) {
+    void direct(ClusterState state, Observations observed, Instant now) {
+        if (state != directed || JournalGap.doubtsLeader(state, observed, now)) {
             connect(state);
-            if (!ChangeProgress.maySendAssignments(state, seen, now)) {
+            if (!ChangeProgress.maySendAssignments(state, observed, now)) {
                 return;
             }
-            directed = assign(state, seen, now) ? state : null;
+            directed = assign(state, observed, now) ? state : null;
         }
         switch (state.lifecycle()) {
-            case MANAGED, LEAVING -> state.instances().values().forEach(instance -> assignTask(state, seen, instance));
+            case MANAGED, LEAVING -> state.instances().values().forEach(instance -> assignTask(state, observed, instance));
             case UNKNOWN, REMOVED -> {}
         }
-        state.rollout().ifPresent(rollout -> reconfigureStale(seen, rollout, now));
-        var decision = DecisionContext.preview(state, seen, now);
+        state.rollout().ifPresent(rollout -> reconfigureStale(observed, rollout, now));
+        var decision = DecisionContext.preview(state, observed, now);
         state.instances()
                 .forEach((id, instance) ->
                         AgentTasks.drain(decision, instance).ifPresent(order -> drains.direct(id, order, now)));
         upgrades.direct(state, now);
-        jobs.direct(state, seen, now);
-        catalog.direct(state, seen, now);
-        ConsumerProgress.message(state, seen)
+        jobs.direct(state, observed, now);
+        catalog.direct(state, observed, now);
+        ConsumerProgress.message(state, observed)
                 .ifPresent(message -> send(state.leader().orElseThrow().instance(), message));
-        FailsafeRelay.messages(state, seen).forEach(this::relay);
+        FailsafeRelay.messages(state, observed).forEach(this::relay);
     }
 
     /** Another orchestrator with an older declaration may have configured the agent last. */
-    private void reconfigureStale(Observations seen, Rollout rollout, Instant now) {
+    private void reconfigureStale(Observations observed, Rollout rollout, Instant now) {
         profiles.forEach((id, profile) -> {
             var last = reconfiguredAt.getOrDefault(id, rollout.lastStepAt());
-            var hasOther = seen.node(id)
+            var hasOther = observed.node(id)
                     .currentReport()
                     .flatMap(word -> word.postgres().parameters())
                     .filter(parameters -> !parameters.isOf(profile.settings()))
@@ -211,12 +211,12 @@ final class NodeSupervisors {
     }
 
     /** Returns false if some assignment is held back and has to be sent later. */
-    private boolean assign(ClusterState state, Observations seen, Instant now) {
+    private boolean assign(ClusterState state, Observations observed, Instant now) {
         return switch (state.lifecycle()) {
             case MANAGED, LEAVING -> {
                 var whole = true;
                 for (var id : byUrgency(state)) {
-                    whole &= !ChangeProgress.isHeldBack(state, seen, id, now) && assign(state, seen, id, now);
+                    whole &= !ChangeProgress.isHeldBack(state, observed, id, now) && assign(state, observed, id, now);
                 }
                 yield whole;
             }
@@ -236,7 +236,7 @@ final class NodeSupervisors {
     }
 
     /** Returns whether the instance has received its final assignment for this state. */
-    private boolean assign(ClusterState state, Observations seen, InstanceId id, Instant now) {
+    private boolean assign(ClusterState state, Observations observed, InstanceId id, Instant now) {
         var wanted = Assignments.of(state, id);
         if (state.isOutdated()) {
             assignments.remove(id);
@@ -244,14 +244,14 @@ final class NodeSupervisors {
         if (wanted.isEmpty() || fencing.contains(id) || !Handover.supervises(state, id)) {
             return true;
         }
-        if (wanted.get() instanceof Assignment.Lead && JournalGap.doubtsLeader(state, seen, now)) {
+        if (wanted.get() instanceof Assignment.Lead && JournalGap.doubtsLeader(state, observed, now)) {
             if (assignments.remove(id) != null) {
                 tell(id, new NodeCommand.Withdraw());
             }
             return false;
         }
         var before = Optional.ofNullable(assignments.get(id));
-        var next = CascadingReplication.directUntilUpstreamStreams(state, wanted.get(), before, seen);
+        var next = CascadingReplication.directUntilUpstreamStreams(state, wanted.get(), before, observed);
         if (!next.equals(assignments.put(id, next))) {
             tell(id, new NodeCommand.Assign(next));
         }
@@ -270,7 +270,7 @@ final class NodeSupervisors {
     }
 
     /** Unlike an assignment, a task also depends on the observations. */
-    private void assignTask(ClusterState state, Observations seen, InstanceState instance) {
+    private void assignTask(ClusterState state, Observations observed, InstanceState instance) {
         var id = instance.id();
         if (fencing.contains(id)) {
             return;
@@ -279,10 +279,10 @@ final class NodeSupervisors {
                 .filter(sent -> AgentTasks.hasEnded(state, instance, sent))
                 .ifPresent(sent -> {
                     tasks.remove(id);
-                    AgentTasks.cancellation(state, seen.node(id), sent)
+                    AgentTasks.cancellation(state, observed.node(id), sent)
                             .ifPresent(cancel -> tell(id, new NodeCommand.Relay(cancel)));
                 });
-        AgentTasks.work(state, seen, instance)
+        AgentTasks.work(state, observed, instance)
                 // An agent rejects a task of an epoch whose assignment is still held back.
                 .filter(work -> Optional.ofNullable(assignments.get(id))
                         .map(Assignment::epoch)

@@ -26,7 +26,7 @@ final class OperationDrivers {
     /** Present if it replaces all other reactions. */
     Optional<Reaction> react(DecisionContext decision) {
         return courier.react(decision)
-                .or(() -> handovers.react(decision.state(), decision.observations(), decision.now(), decision.ids()));
+                .or(() -> handovers.react(decision.state(), decision.observed(), decision.now(), decision.ids()));
     }
 
     Optional<ClusterEvent> advanceEtcdMove(DecisionContext decision, LeaderWatch.Subscription etcd) {

@@ -70,7 +70,7 @@ final class Reconciler {
     private IdleWatch idle;
     private NodeSupervisors supervisors;
     private OperationDrivers drivers;
-    private Observations seen;
+    private Observations observed;
     private ClockWatch clockWatch;
     private Optional<DeciderKey> deciderKey = Optional.empty();
     private StallDetector stall = new StallDetector();
@@ -98,7 +98,7 @@ final class Reconciler {
         this.sequence = sequence;
         this.watch = new LeaderKeyWatch(dependencies.leaders());
         this.clock = new SteadyClock(dependencies.clock(), dependencies.ticker());
-        this.seen = Observations.none(clock.instant());
+        this.observed = Observations.none(clock.instant());
         this.clockWatch = new ClockWatch(ClusterState.unknown(name));
         this.idle = mailbox.idleWatch(dependencies);
         this.supervisors = new NodeSupervisors(context, dependencies, idle);
@@ -112,7 +112,7 @@ final class Reconciler {
     void start(ClusterState state, Mailbox next) {
         advanceClockPast(state);
         mailbox = next;
-        seen = Observations.none(clock.instant());
+        observed = Observations.none(clock.instant());
         handled = 0;
         idle = mailbox.idleWatch(dependencies);
         supervisors = new NodeSupervisors(context, dependencies, idle);
@@ -141,7 +141,7 @@ final class Reconciler {
     /** Takes the observations back from the {@link IdleWatch}, if the cluster was idle. */
     void wake(ClusterState state) {
         idle.end().ifPresent(latest -> {
-            seen = latest;
+            observed = latest;
             skipCalendarToNow(state);
             tick(TICK);
         });
@@ -149,7 +149,7 @@ final class Reconciler {
 
     /** Does not wake an idle cluster. */
     ClusterView view(ClusterState state) {
-        return idle.read(seen, latest -> {
+        return idle.read(observed, latest -> {
             var switchover = new ClusterCommand.Switchover(Optional.empty());
             var refusal = deciderKey.flatMap(key -> key.refusal(state, sequence.getAsLong(), latest, switchover));
             return new ClusterView(
@@ -176,7 +176,7 @@ final class Reconciler {
         var decision = decisionContext(state, clock.instant());
         var command = execute.request().command();
         var result = deciderKey
-                .flatMap(key -> key.refusal(state, sequence.getAsLong(), seen, command))
+                .flatMap(key -> key.refusal(state, sequence.getAsLong(), observed, command))
                 .map(CommandResult::refusing)
                 .orElseGet(() -> CommandResult.of(decision, execute.request(), context.getLog()));
         if (result.isAccepted() && command instanceof ClusterCommand.Apply(var spec)) {
@@ -188,9 +188,9 @@ final class Reconciler {
     private void onApplied(ClusterState state, ClusterSpec spec) {
         if (state.lifecycle() == Lifecycle.REMOVED) {
             // The hosts may have changed in any way since their last reports.
-            List.copyOf(seen.nodes().keySet()).forEach(id -> seen = seen.without(id));
+            List.copyOf(observed.nodes().keySet()).forEach(id -> observed = observed.without(id));
         }
-        seen = seen.applied(spec, clock.instant());
+        observed = observed.applied(spec, clock.instant());
         // What was declared before may have been changed by hand.
         supervisors.resendConfiguration();
     }
@@ -205,15 +205,15 @@ final class Reconciler {
     }
 
     /** Whether the message is a report that differs from the agent's last one only in its figures. */
-    boolean isRepeated(NodeEvent news) {
-        return NodeObservations.isRepeated(seen, news);
+    boolean isRepeated(NodeEvent nodeEvent) {
+        return NodeObservations.isRepeated(observed, nodeEvent);
     }
 
     /** Adds a supervisor's message to the observations. Returns the events that record a step of a major upgrade. */
     List<ClusterEvent> observe(ClusterState state, ClusterActor.FromNode message) {
         handled = message.number();
-        seen = NodeObservations.add(state, seen, message.news(), clock.instant());
-        switch (message.news()) {
+        observed = NodeObservations.add(state, observed, message.nodeEvent(), clock.instant());
+        switch (message.nodeEvent()) {
             case NodeEvent.FenceEnded(var instance, var outcome) ->
                 supervisors.fenceEnded(instance, outcome, clock.instant());
             case NodeEvent.Requested requested ->
@@ -245,7 +245,7 @@ final class Reconciler {
     }
 
     void onKey(ClusterState state, LeaderKey key) {
-        seen = seen.keySeen(key, clock.instant());
+        observed = observed.keySeen(key, clock.instant());
         dependencies
                 .connector()
                 .prefer(name, key instanceof LeaderKey.Absent && state.leader().isPresent());
@@ -258,8 +258,8 @@ final class Reconciler {
             tick(TICK);
             var why = "the node supervisor terminated unexpectedly";
             var now = clock.instant();
-            seen = NodeObservations.add(
-                    state, seen, new NodeEvent.Detached(instance, Reach.AGENT_UNREACHABLE, why), now);
+            observed = NodeObservations.add(
+                    state, observed, new NodeEvent.Detached(instance, Reach.AGENT_UNREACHABLE, why), now);
         }
     }
 
@@ -297,9 +297,9 @@ final class Reconciler {
 
     /** Takes the first step that is due: import the agents' decisions, correct the clock, decide, or carry out. */
     JournalWrite react(ClusterState state) {
-        seen = stall.sinceLastLongStall(seen);
+        observed = stall.sinceLastLongStall(observed);
         var imported = deciderKey(state)
-                .map(key -> key.advance(state, sequence.getAsLong(), seen, clock.instant()))
+                .map(key -> key.advance(state, sequence.getAsLong(), observed, clock.instant()))
                 .orElse(List.of());
         if (!imported.isEmpty()) {
             return new JournalWrite(imported, this::onImported);
@@ -318,7 +318,7 @@ final class Reconciler {
             });
         }
         var reaction =
-                drivers.react(decision).orElseGet(() -> ClusterReactions.react(state, seen, now, dependencies.ids()));
+                drivers.react(decision).orElseGet(() -> ClusterReactions.react(state, observed, now, dependencies.ids()));
         // A need may be a fence, so needs wait until the events are in the journal and the actor reacts again.
         return reaction.events().isEmpty() ? carryOut(state, reaction, now) : JournalWrite.of(reaction.events());
     }
@@ -327,9 +327,9 @@ final class Reconciler {
     private JournalWrite carryOut(ClusterState state, Reaction reaction, Instant now) {
         reaction.needs().forEach(need -> fulfil(state, need));
         direct(state);
-        var healthy = ClusterCondition.isAllHealthy(state, seen);
+        var healthy = ClusterCondition.isAllHealthy(state, observed);
         if (!healthy) {
-            UnfencedPrimaries.toBeFenced(state, seen)
+            UnfencedPrimaries.toBeFenced(state, observed)
                     .forEach(id -> supervisors.fenceFormerPrimary(id, clock.instant()));
         }
         if (healthy && reaction.needs().isEmpty() && beginsToIdle(state, now)) {
@@ -346,7 +346,7 @@ final class Reconciler {
     /** Brings the supervisors and the watch on the leader key in line with a persisted state. */
     void direct(ClusterState state) {
         if (mayReact(state) && deciderKey.map(key -> key.isReserved(state)).orElse(true)) {
-            supervisors.direct(state, seen, clock.instant());
+            supervisors.direct(state, observed, clock.instant());
         } else {
             supervisors.connect(state);
         }
@@ -382,13 +382,13 @@ final class Reconciler {
 
     /** If true, the {@link IdleWatch} owns the observations, the clock and the decider key until {@link #wake}. */
     private boolean beginsToIdle(ClusterState state, Instant now) {
-        var decision = DecisionContext.preview(state, seen, now);
+        var decision = DecisionContext.preview(state, observed, now);
         return supervisors.isIdle(state)
                 && drivers.isIdle()
                 && Idleness.until(decision, RunningOperations.in(decision), calendar)
                         .map(until -> new IdleWatch.IdleState(
                                 state, sequence.getAsLong(), until, clock, clockWatch, stall, deciderKey))
-                        .filter(loan -> idle.begin(loan, seen, handled))
+                        .filter(loan -> idle.begin(loan, observed, handled))
                         .isPresent();
     }
 
@@ -405,7 +405,7 @@ final class Reconciler {
     /** A leader change that agents began is resumed like one that is found in the journal after a restart. */
     private void onImported(ClusterState state) {
         advanceClockPast(state);
-        seen = seen.restarted(clock.instant());
+        observed = observed.restarted(clock.instant());
     }
 
     /** A cluster has a decider key from its first primary until it is removed. */
@@ -431,7 +431,7 @@ final class Reconciler {
 
     private boolean mayReact(ClusterState state) {
         return deciderKey(state)
-                .map(key -> key.mayReact(state, sequence.getAsLong(), seen))
+                .map(key -> key.mayReact(state, sequence.getAsLong(), observed))
                 .orElse(true);
     }
 
@@ -444,7 +444,7 @@ final class Reconciler {
     /** Sets the clock, and shifts or drops every time that is kept outside the state. The drivers must be idle. */
     private void correctClock(Duration by) {
         clock.jump(by);
-        seen = RecordedTimes.shifted(Observations.class, seen, by);
+        observed = RecordedTimes.shifted(Observations.class, observed, by);
         calendar = calendar.afterCorrection(by);
         stall = new StallDetector();
         refreshedAt = Instant.MIN;
@@ -453,7 +453,7 @@ final class Reconciler {
 
     /** Replaces the ticks that an idle cluster lacks. Otherwise a new schedule would be due for the idle time. */
     private void skipCalendarToNow(ClusterState state) {
-        var due = calendar.advance(DecisionContext.preview(state, seen, clock.instant()));
+        var due = calendar.advance(DecisionContext.preview(state, observed, clock.instant()));
         if (due.events().isEmpty()) {
             calendar = due.next();
         }
@@ -465,6 +465,6 @@ final class Reconciler {
     }
 
     private DecisionContext decisionContext(ClusterState state, Instant now) {
-        return new DecisionContext(state, seen, now, dependencies.ids());
+        return new DecisionContext(state, observed, now, dependencies.ids());
     }
 }

@@ -31,47 +31,47 @@ final class RestRelay {
     static void take(
             ActorContext<ClusterActor.Message> context,
             ClusterState state,
-            NodeEvent.Requested news,
+            NodeEvent.Requested nodeEvent,
             Instant receivedAt) {
-        switch (RestRequests.of(state, news.instance(), news.message().request())) {
-            case RestRequests.Step.Reply(var reply) -> reply(news, reply);
+        switch (RestRequests.of(state, nodeEvent.instance(), nodeEvent.message().request())) {
+            case RestRequests.Step.Reply(var reply) -> reply(nodeEvent, reply);
             case RestRequests.Step.Execute(var command) -> {
-                var by = Optional.of(caller(state, news));
+                var by = Optional.of(caller(state, nodeEvent));
                 var _ = AskPattern.<ClusterActor.Message, CommandAnswer>ask(
                                 context.getSelf(),
                                 replyTo -> new ClusterActor.Execute(
                                         CommandRequest.of(command), by, replyTo, Optional.of(receivedAt.plus(START))),
                                 TIMEOUT,
                                 context.getSystem().scheduler())
-                        .thenAccept(answer -> answered(state, news, answer));
+                        .thenAccept(answer -> answered(state, nodeEvent, answer));
             }
         }
     }
 
-    private static void answered(ClusterState state, NodeEvent.Requested news, CommandAnswer answer) {
+    private static void answered(ClusterState state, NodeEvent.Requested nodeEvent, CommandAnswer answer) {
         if (answer instanceof CommandAnswer.Accepted accepted
                 && accepted.events().stream().anyMatch(recorded -> recorded.event() instanceof InstanceReloadOrdered)) {
-            news.toAgent().accept(new ToAgent.Reload());
+            nodeEvent.toAgent().accept(new ToAgent.Reload());
         }
-        reply(news, RestRequests.reply(state, answer));
+        reply(nodeEvent, RestRequests.reply(state, answer));
     }
 
-    private static void reply(NodeEvent.Requested news, RestReply reply) {
-        news.toAgent().accept(new ToAgent.Replied(news.message().number(), reply));
+    private static void reply(NodeEvent.Requested nodeEvent, RestReply reply) {
+        nodeEvent.toAgent().accept(new ToAgent.Replied(nodeEvent.message().number(), reply));
     }
 
     /** No token has a colon in its name. */
-    private static Attribution caller(ClusterState state, NodeEvent.Requested news) {
-        if (news.message().request() instanceof RestRequest.Overwritten) {
+    private static Attribution caller(ClusterState state, NodeEvent.Requested nodeEvent) {
+        if (nodeEvent.message().request() instanceof RestRequest.Overwritten) {
             return new Attribution(
-                    "etcd:unknown", Optional.empty(), Optional.of("found by the agent of " + news.instance()));
+                    "etcd:unknown", Optional.empty(), Optional.of("found by the agent of " + nodeEvent.instance()));
         }
-        if (news.message().request() instanceof RestRequest.HostStops) {
-            return new Attribution("host:" + news.instance(), Optional.empty(), Optional.of("its host shuts down"));
+        if (nodeEvent.message().request() instanceof RestRequest.HostStops) {
+            return new Attribution("host:" + nodeEvent.instance(), Optional.empty(), Optional.of("its host shuts down"));
         }
         return new Attribution(
                 "patroni:" + state.settings().declared(NamedSetting.REST_USER).orElseThrow(),
-                news.message().client().filter(address -> address.matches("[\\w.:%-]{1,64}")),
-                Optional.of("REST API of " + news.instance()));
+                nodeEvent.message().client().filter(address -> address.matches("[\\w.:%-]{1,64}")),
+                Optional.of("REST API of " + nodeEvent.instance()));
     }
 }

@@ -57,7 +57,7 @@ final class StallDetector {
         ranAt = now;
     }
 
-    Observations sinceLastLongStall(Observations seen) {
-        return seen.startedAt().isBefore(resumedAt) ? seen.restarted(resumedAt) : seen;
+    Observations sinceLastLongStall(Observations observed) {
+        return observed.startedAt().isBefore(resumedAt) ? observed.restarted(resumedAt) : observed;
     }
 }

@@ -34,7 +34,7 @@ public final class Forecast {
     private final ClusterState state;
     private final Leadership leader;
     private final LiveInputs live;
-    private final Observations seen;
+    private final Observations observed;
     private final Timings timings;
 
     /** @param state with a leader */
@@ -42,12 +42,12 @@ public final class Forecast {
         this.state = state;
         this.leader = state.leader().orElseThrow();
         this.live = live;
-        this.seen = RecordedObservations.restore(live.observed());
+        this.observed = RecordedObservations.restore(live.observed());
         this.timings = Timings.of(state.settings());
     }
 
-    public Observations seen() {
-        return seen;
+    public Observations observed() {
+        return observed;
     }
 
     /** How long it takes until a primary whose host is gone can no longer write: its lease, or in quorum mode the probes. {@code pg_failover_delay} runs meanwhile. */
@@ -66,7 +66,7 @@ public final class Forecast {
     /** The last decision after the hosts of {@code standbys} have vanished together with the primary's. */
     public PolicyOutcome afterLossWith(List<InstanceId> standbys) {
         var then = live.at().plus(untilFenced());
-        var after = without(without(seen, List.of(leader.instance())), standbys);
+        var after = without(without(observed, List.of(leader.instance())), standbys);
         if (!state.isQuorum() && after.key() instanceof LeaderKey.Held held) {
             after = after.keySeen(
                     new LeaderKey.Absent(held.epoch(), held.revision() + 1, held.standbys(), held.affirmedAt(), held.ahead(), Optional.empty()),
@@ -87,7 +87,7 @@ public final class Forecast {
 
     private PolicyOutcome afterDetaching(List<ClusterEvent> events, Instant then, List<InstanceId> lost) {
         var detaching = events.stream().reduce(state, ClusterState::evolve, (_, last) -> last);
-        var detached = without(standbysReport(seen, then, Optional.of(detaching.epoch())), lost);
+        var detached = without(standbysReport(observed, then, Optional.of(detaching.epoch())), lost);
         return PolicyRun.automatic(detaching, detached, then);
     }
 

@@ -31,10 +31,10 @@ public final class PolicyRun {
     /** The decision on {@code inputs} at {@code now}. On unchanged inputs it equals the one that recorded them. */
     public static PolicyOutcome on(DecisionInputs inputs, Instant now) {
         var state = RecordedInputs.state(inputs);
-        var seen = RecordedObservations.restore(inputs.observed());
+        var observed = RecordedObservations.restore(inputs.observed());
         return inputs.request()
-                .map(request -> of(ClusterDecider.decide(state, command(request), seen, now, IDS)))
-                .orElseGet(() -> automatic(state, seen, now));
+                .map(request -> of(ClusterDecider.decide(state, command(request), observed, now, IDS)))
+                .orElseGet(() -> automatic(state, observed, now));
     }
 
     private static ClusterCommand command(DecisionInputs.Request request) {
@@ -54,11 +54,11 @@ public final class PolicyRun {
         };
     }
 
-    static PolicyOutcome automatic(ClusterState state, Observations seen, Instant now) {
+    static PolicyOutcome automatic(ClusterState state, Observations observed, Instant now) {
         if (state.change().orElse(null) instanceof LeadershipChange.Revocation detaching) {
-            return afterDetaching(state, detaching, seen, now);
+            return afterDetaching(state, detaching, observed, now);
         }
-        return switch (FailoverPolicy.assess(state, seen, now)) {
+        return switch (FailoverPolicy.assess(state, observed, now)) {
             case Assessment.Nothing _ ->
                 PolicyOutcome.plain(
                         PolicyOutcome.Action.NONE, "the primary does not count as failed", List.of(), List.of());
@@ -71,14 +71,14 @@ public final class PolicyRun {
             case Assessment.Detach a ->
                 PolicyOutcome.plain(PolicyOutcome.Action.DETACH, a.reason(), a.evidence(), List.of());
             case Assessment.Promote a ->
-                PolicyOutcome.of(new FailoverDecision(state, seen, now).automatic(IDS.next(), a))
+                PolicyOutcome.of(new FailoverDecision(state, observed, now).automatic(IDS.next(), a))
                         .orElseThrow();
         };
     }
 
     private static PolicyOutcome afterDetaching(
-            ClusterState state, LeadershipChange.Revocation change, Observations seen, Instant now) {
-        var events = AgentReactions.react(state, seen, now, IDS).events();
+            ClusterState state, LeadershipChange.Revocation change, Observations observed, Instant now) {
+        var events = AgentReactions.react(state, observed, now, IDS).events();
         for (var event : events) {
             if (event instanceof FailoverStarted) {
                 return PolicyOutcome.of(event).orElseThrow();
@@ -88,7 +88,7 @@ public final class PolicyRun {
                         PolicyOutcome.Action.REFUSE, "too-few-pledges", aborted.reason(), List.of(), List.of());
             }
         }
-        var detached = new DetachedStandbys(state, change.from(), seen, change.epoch());
+        var detached = new DetachedStandbys(state, change.from(), observed, change.epoch());
         return PolicyOutcome.blocked(
                 PolicyOutcome.Action.WAIT,
                 "no-candidate",

@@ -44,10 +44,10 @@ public record Preview(
     public static Preview of(ClusterView view, ClusterCommand command, Instant now) {
         var state = view.state();
         var live = view.live().orElseGet(() -> LiveInputs.of(state, Observations.none(now), now, Optional.empty()));
-        var seen = RecordedObservations.restore(live.observed());
+        var observed = RecordedObservations.restore(live.observed());
         var decision = live.refusal()
                 .<Decision>map(Decision.Refused::new)
-                .orElseGet(() -> ClusterDecider.decide(state, command, seen, live.at(), PolicyRun.IDS));
+                .orElseGet(() -> ClusterDecider.decide(state, command, observed, live.at(), PolicyRun.IDS));
         var plan = decision instanceof Decision.Accepted accepted
                 ? Optional.of(
                         Planner.of(ClusterDecider.RULES, view.contextWithBackups(now), command, accepted.events()))

@@ -89,11 +89,11 @@ record ServerProbe(List<Finding> findings, Map<ClusterName, ClusterState> cluste
                     "when the maintenance is over: matriarch resume " + name));
         }
         var remedy = "see matriarch list and matriarch events " + name;
-        if (cluster.rows().stream().noneMatch(row -> !row.role().equals("replica") && row.isWell())) {
+        if (cluster.rows().stream().noneMatch(row -> !row.role().equals("replica") && row.isHealthy())) {
             findings.add(HostFindings.error(name, "instances", "the cluster has no running primary", remedy));
         }
         cluster.rows().stream()
-                .filter(row -> !row.isWell())
+                .filter(row -> !row.isHealthy())
                 .forEach(row -> findings.add(HostFindings.warning(
                         name,
                         "instances",

@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Whether commits on the primary wait now. */
-record CommitRisk(ClusterState state, LiveInputs live, Observations seen) {
+record CommitRisk(ClusterState state, LiveInputs live, Observations observed) {
 
     static Optional<Risk.Finding> of(ClusterState state, LiveInputs live) {
         var risk = new CommitRisk(state, live, RecordedObservations.restore(live.observed()));
         return state.leader()
-                .flatMap(leader -> risk.seen()
+                .flatMap(leader -> risk.observed()
                         .node(leader.instance())
                         .currentReport()
                         .filter(report -> report.postgres().isWritable())
@@ -43,7 +43,7 @@ record CommitRisk(ClusterState state, LiveInputs live, Observations seen) {
      * adoption the standbys stream under their former names.
      */
     private Optional<String> missingStandbys(Leadership leader) {
-        var sets = seen.standbysOf(leader.epoch())
+        var sets = observed.standbysOf(leader.epoch())
                 .map(stored -> stored.record().inForce().stream()
                         .filter(set ->
                                 !set.isEmpty() || set.equals(stored.record().current()))
@@ -64,7 +64,7 @@ record CommitRisk(ClusterState state, LiveInputs live, Observations seen) {
         var streams = live.replication().stream()
                 .anyMatch(link -> StandbyName.isOf(standby, link.applicationName())
                         && link.state().equals("streaming"));
-        var isStalled = seen.node(standby)
+        var isStalled = observed.node(standby)
                 .currentReport()
                 .flatMap(AgentReport::ailment)
                 .equals(Optional.of(HealthCondition.REPLAY_STANDS_STILL));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Findings about damaged pages, the WAL archive and drills. */
-record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
+record IntegrityRisk(ClusterState state, Observations observed, Instant now) {
 
     /** A gap that a backup has closed stays a finding for long enough to be noticed. */
     private static final Duration GAP_IS_RECENT = Duration.ofHours(1);
@@ -44,7 +44,7 @@ record IntegrityRisk(ClusterState state, Observations seen, Instant now) {
                                                 state.isLedBy(id) ? " after a switchover" : "")))));
         state.settings().sidecars().backups().filter(_ -> !state.isStandby()).ifPresent(backups -> {
             var leader = state.leader().orElseThrow();
-            seen.node(leader.instance())
+            observed.node(leader.instance())
                     .storage()
                     .integrityOrNone()
                     .archive()

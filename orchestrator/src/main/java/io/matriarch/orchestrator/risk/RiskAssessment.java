@@ -111,10 +111,10 @@ public final class RiskAssessment {
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
         new ZoneRisk(state, forecast).finding(successor.isPresent()).ifPresent(findings::add);
         findings.addAll(BackupRisk.of(view, live.at()));
-        var seen = RecordedObservations.restore(live.observed());
-        var durability = DurabilityRisk.of(state, seen.node(primary));
+        var observed = RecordedObservations.restore(live.observed());
+        var durability = DurabilityRisk.of(state, observed.node(primary));
         findings.addAll(durability.findings());
-        var integrity = new IntegrityRisk(state, seen, live.at());
+        var integrity = new IntegrityRisk(state, observed, live.at());
         findings.addAll(integrity.findings());
         live.ages().ifPresent(ages -> findings.addAll(AgeRisk.of(primary, ages)));
         live.disks().ifPresent(disks -> findings.addAll(DiskRisk.of(disks)));
@@ -174,7 +174,7 @@ public final class RiskAssessment {
 
     /** Uses the record in etcd, because the primary commits alone only once that is written. */
     private void findLonePrimary(InstanceId primary) {
-        var set = forecast.seen()
+        var set = forecast.observed()
                 .standbysOf(state.leader().orElseThrow().epoch())
                 .map(stored -> stored.record().current())
                 .orElse(state.standbys());
@@ -203,12 +203,12 @@ public final class RiskAssessment {
     }
 
     private void findMissingAgent(InstanceId primary) {
-        var node = forecast.seen().node(primary);
+        var node = forecast.observed().node(primary);
         var isAbsent = node.currentReport().isEmpty();
         var hasEnded = node.changes().fencedSinceReport()
                 || node.postgres().filter(PostgresReport::isStopped).isPresent();
         var commitsAlone = state.instances().size() > 1
-                && forecast.seen()
+                && forecast.observed()
                         .key()
                         .standbys()
                         .filter(stored -> stored.record().inForce().stream().anyMatch(StandbySet::isEmpty))
@@ -271,7 +271,7 @@ public final class RiskAssessment {
     }
 
     private void findDrawbacks(PolicyOutcome ruling, InstanceId primary, InstanceId successor) {
-        var node = forecast.seen().node(successor);
+        var node = forecast.observed().node(successor);
         node.report()
                 .filter(AgentReport::cannotBePromoted)
                 .flatMap(AgentReport::ailment)
@@ -289,7 +289,7 @@ public final class RiskAssessment {
                     "%s would have too few synchronous standbys: commits would wait until %s or another standby is back"
                             .formatted(successor, primary)));
         }
-        var slots = lostSlots(forecast.seen(), primary, successor);
+        var slots = lostSlots(forecast.observed(), primary, successor);
         if (!slots.isEmpty()) {
             findings.add(Risk.Finding.warning("slots-not-ready", slotsSentence(slots, successor)));
         }
@@ -300,9 +300,9 @@ public final class RiskAssessment {
         }
     }
 
-    private static List<String> lostSlots(Observations seen, InstanceId primary, InstanceId successor) {
-        var ready = slots(seen, successor);
-        return slots(seen, primary).stream()
+    private static List<String> lostSlots(Observations observed, InstanceId primary, InstanceId successor) {
+        var ready = slots(observed, successor);
+        return slots(observed, primary).stream()
                 .filter(name -> !ready.contains(name))
                 .toList();
     }
@@ -312,8 +312,8 @@ public final class RiskAssessment {
                 .formatted(successor, String.join(", ", slots));
     }
 
-    private static List<String> slots(Observations seen, InstanceId instance) {
-        return seen.node(instance)
+    private static List<String> slots(Observations observed, InstanceId instance) {
+        return observed.node(instance)
                 .postgres()
                 .map(server -> server.userSlots().ready())
                 .orElse(List.of());
@@ -336,14 +336,14 @@ public final class RiskAssessment {
     private List<InstanceId> streaming(InstanceId primary) {
         return state.instances().keySet().stream()
                 .filter(id -> !id.equals(primary))
-                .filter(id -> forecast.seen().node(id).isAttached()
-                        && forecast.seen().node(id).isRunningStandby())
+                .filter(id -> forecast.observed().node(id).isAttached()
+                        && forecast.observed().node(id).isRunningStandby())
                 .toList();
     }
 
     /** The successor goes on replaying while the old primary is being fenced; its backlog is counted in seconds of replay. */
     private Duration outage(InstanceId successor) {
-        var replay = Duration.ofSeconds(forecast.seen().node(successor).backlog());
+        var replay = Duration.ofSeconds(forecast.observed().node(successor).backlog());
         return Collections.max(List.of(forecast.untilFenced(), replay)).plus(PROMOTION);
     }
 

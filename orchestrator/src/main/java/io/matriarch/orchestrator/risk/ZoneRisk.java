@@ -31,8 +31,8 @@ final class ZoneRisk {
                 .filter(id -> zones.areApart(primary, id))
                 .toList();
         var running = apart.stream()
-                .filter(id -> forecast.seen().node(id).isAttached()
-                        && forecast.seen().node(id).isRunningStandby())
+                .filter(id -> forecast.observed().node(id).isAttached()
+                        && forecast.observed().node(id).isRunningStandby())
                 .toList();
         var synchronous = state.standbys();
         if (state.isQuorum() && zones.policy().sync() != CrossZoneSync.OFF && synchronous.count(running) == 0) {

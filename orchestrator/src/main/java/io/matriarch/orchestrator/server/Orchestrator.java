@@ -85,7 +85,7 @@ import org.slf4j.LoggerFactory;
 public final class Orchestrator implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Orchestrator.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final AtomicBoolean ready = new AtomicBoolean();
@@ -141,7 +141,7 @@ public final class Orchestrator implements AutoCloseable {
         var system = startAkka(settings, encryption, clustering, peerTls);
         webhooks.sendFrom(system);
         keep(SharedKeyAgreement.begin(encryption, system, Pause.real()));
-        var chance = RandomGenerator.of("L64X128MixRandom");
+        var random = RandomGenerator.of("L64X128MixRandom");
         var hosts = new SshHandoverHosts(connector, settings.installation());
         var dependencies = new ClusterDependencies(
                 connector,
@@ -150,7 +150,7 @@ public final class Orchestrator implements AutoCloseable {
                 InstantSource.system(),
                 Ticker.system(),
                 new RandomIds(),
-                instance -> chance,
+                instance -> random,
                 Optional.of(leaders),
                 new HandoverSteps(hosts, leaders, secrets, blocking));
         var clusters = ShardedClusters.start(system, dependencies, eventLog::clusters, blocking);
@@ -183,7 +183,7 @@ public final class Orchestrator implements AutoCloseable {
         http.export(webhooks);
         address = http.address();
         becomeReady(clusters, blocking);
-        keep(signposts(settings, changed, eventLog, system));
+        keep(serviceDiscovery(settings, changed, eventLog, system));
         keep(SecretCleanup.begin(clusters, changed, eventLog, secrets, Pause.real()));
         keep(WarmupThread.begin(Pause.real()));
     }
@@ -221,7 +221,7 @@ public final class Orchestrator implements AutoCloseable {
                         .noneMatch(other -> other.isOlderThan(self));
     }
 
-    private ServiceDiscovery signposts(
+    private ServiceDiscovery serviceDiscovery(
             OrchestratorSettings settings, ClusterGateway clusters, JdbcEventLog eventLog, ActorSystem<Void> system) {
         return ServiceDiscovery.start(
                 clusters,
@@ -332,11 +332,11 @@ public final class Orchestrator implements AutoCloseable {
 
     private static <T> T await(CompletionStage<T> stage, String otherwise) {
         try {
-            return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             throw new IllegalStateException(otherwise + ": " + reason(failed), failed.getCause());
         } catch (TimeoutException late) {
-            throw new IllegalStateException("%s within %d s".formatted(otherwise, PATIENCE.toSeconds()), late);
+            throw new IllegalStateException("%s within %d s".formatted(otherwise, TIMEOUT.toSeconds()), late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(otherwise + ": interrupted", interrupted);

@@ -165,7 +165,7 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
         threads.shutdownNow();
     }
 
-    ConnectQueue.Place awaitTurn(InstanceId instance) throws InterruptedException {
+    ConnectQueue.Place awaitPermit(InstanceId instance) throws InterruptedException {
         // The retries of a lost site would starve all others.
         return attempted.add(instance)
                 ? firstAttempts.enter(() -> preferred.contains(instance.cluster()))

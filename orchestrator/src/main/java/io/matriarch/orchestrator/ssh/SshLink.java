@@ -159,7 +159,7 @@ final class SshLink implements Link {
     private void connectAndListen() throws SshFailure, InterruptedException {
         SshSession ssh;
         Attachment.Attached there;
-        try (var _ = connector.awaitTurn(profile.instance())) {
+        try (var _ = connector.awaitPermit(profile.instance())) {
             if (isOver()) {
                 return;
             }

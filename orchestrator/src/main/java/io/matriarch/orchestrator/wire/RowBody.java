@@ -130,7 +130,7 @@ public record RowBody(
      * Whether it is a running primary, or a replica that streams, is delayed on purpose or recovers from the archive.
      */
     @JsonIgnore
-    public boolean isWell() {
+    public boolean isHealthy() {
         return switch (role) {
             case "leader" -> state.equals("running");
             default -> state.equals("streaming") || state.equals("delayed") || state.equals("in archive recovery");

@@ -51,7 +51,7 @@ public record ServiceBody(
     private static ServiceBody of(ServiceSpec service, ClusterView view) {
         var members = HostEligibility.members(view.state());
         var healthy = view.rows().stream()
-                .filter(row -> RowBody.of(row).isWell())
+                .filter(row -> RowBody.of(row).isHealthy())
                 .map(ClusterView.Row::instance)
                 .toList();
         Optional<InstanceId> leader = view.rows().stream()

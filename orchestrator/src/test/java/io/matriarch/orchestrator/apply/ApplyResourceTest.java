@@ -185,7 +185,7 @@ class ApplyResourceTest {
 
     @Test
     void saysWhatSomebodyHasChangedByHand() throws Exception {
-        api.clusters.append(Scene.CLUSTER, Scene.historyOfAWellCluster().toArray(ClusterEvent[]::new));
+        api.clusters.append(Scene.CLUSTER, Scene.historyOfAHealthyCluster().toArray(ClusterEvent[]::new));
         api.clusters.changeByHand(
                 new DriftReport(List.of("role app: CREATE ROLE \"app\""), Optional.of("database shop: no answer")));
         var steps = apply(INVENTORY.replace("pg-new", "pg-test"), true).json().path("steps");

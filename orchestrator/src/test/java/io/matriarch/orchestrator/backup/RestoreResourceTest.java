@@ -73,7 +73,7 @@ final class RestoreResourceTest {
     }
 
     private static String warnings(TestApi api, Scene scene) throws Exception {
-        api.clusters.observe(LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty()));
+        api.clusters.observe(LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty()));
         var body = "{\"to\":\"time\",\"target\":\"%s\"}".formatted(TestApi.START.plusSeconds(600));
         return api.post(PATH + "/plan", body).json().required("warnings").toString();
     }

@@ -199,7 +199,7 @@ class ClusterActorTest {
 
     @Test
     void recoversWhenTheJournalHasLostItsLastEvent() {
-        var history = Scene.historyOfAWellCluster();
+        var history = Scene.historyOfAHealthyCluster();
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(history));
         var cluster = start();
         var answer = kit.<CommandAnswer>createTestProbe();
@@ -230,7 +230,7 @@ class ClusterActorTest {
     @Test
     void takesABackupWhenItIsTime() {
         keys.now(new LeaderKey.Absent(new Epoch(1), 8));
-        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAWellCluster());
+        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAHealthyCluster());
         var times = new BackupSchedule(List.of(new BackupSchedule.Entry("0 1 * * *", BackupType.DIFF)));
         var settings = Scene.declaration().settings();
         events.add(new ClusterReconfigured(
@@ -257,7 +257,7 @@ class ClusterActorTest {
                 .postgresCrashes(1, "0/3000500")
                 .after(java.time.Duration.ofMillis(50))
                 .cutOffStandbyAt(2, "0/3000500");
-        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAWellCluster());
+        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAHealthyCluster());
         events.addAll(scene.react().recorded());
         assertThat(events).last().isInstanceOf(FailoverStarted.class);
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
@@ -288,14 +288,14 @@ class ClusterActorTest {
                 .postgresCrashes(1, "0/3000500")
                 .after(java.time.Duration.ofMillis(50))
                 .cutOffStandbyAt(2, "0/3000500");
-        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAWellCluster());
+        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAHealthyCluster());
         events.addAll(scene.react().recorded());
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
 
         keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9, Optional.empty()));
         start();
         scene.backAt(1, "0/3000600");
-        var back = scene.seen().node(instance(1)).report().orElseThrow();
+        var back = scene.observed().node(instance(1)).report().orElseThrow();
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
                 () -> assertThatCode(() -> nodes.report(back)).doesNotThrowAnyException());
@@ -317,7 +317,7 @@ class ClusterActorTest {
                 .postgresCrashes(1, "0/3000500")
                 .after(java.time.Duration.ofMillis(50))
                 .cutOffStandbyAt(2, "0/3000500");
-        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAWellCluster());
+        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAHealthyCluster());
         events.addAll(scene.react().recorded());
         var given = (FailoverStarted) events.getLast();
         events.add(new FailoverAbandoned(
@@ -333,7 +333,7 @@ class ClusterActorTest {
             assertThat(assignedTo(instance(3))).isNotEmpty();
         });
         scene.stopped(1, "0/3000500");
-        nodes.report(scene.seen().node(instance(1)).report().orElseThrow());
+        nodes.report(scene.observed().node(instance(1)).report().orElseThrow());
         assertThat(writing.await(10, TimeUnit.SECONDS)).isTrue();
 
         keys.now(new LeaderKey.Held(instance(2).value(), given.epoch(), 9, Optional.empty()));
@@ -371,7 +371,7 @@ class ClusterActorTest {
         keys.now(new LeaderKey.Absent(new Epoch(1), 8));
         var scene = Scene.aCluster();
         var reinit = new OperationId("reinit");
-        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAWellCluster());
+        var events = new java.util.ArrayList<ClusterEvent>(Scene.historyOfAHealthyCluster());
         events.add(new InstanceTaskStarted(reinit, instance(3), TaskKind.REINIT, java.time.Instant.now()));
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(events));
         var cluster = start();
@@ -386,7 +386,7 @@ class ClusterActorTest {
 
         // A standby that is heard later finds the leader being restarted.
         scene.postgresCrashes(1, "0/3000500").cutOffStandbyAt(2, "0/3000500");
-        nodes.report(scene.seen().node(instance(2)).report().orElseThrow());
+        nodes.report(scene.observed().node(instance(2)).report().orElseThrow());
         var view = kit.<ClusterView>createTestProbe();
         Eventually.asserting(java.time.Duration.ofSeconds(10), () -> {
             cluster.tell(new ClusterActor.GetView(view.getRef()));
@@ -394,7 +394,7 @@ class ClusterActorTest {
                     .anyMatch(row ->
                             row.instance().equals(instance(2)) && row.timeline().isPresent());
         });
-        nodes.report(scene.seen().node(instance(1)).report().orElseThrow());
+        nodes.report(scene.observed().node(instance(1)).report().orElseThrow());
 
         Eventually.asserting(
                 java.time.Duration.ofSeconds(10),
@@ -404,7 +404,7 @@ class ClusterActorTest {
 
     @Test
     void whoAppliesTheSameAgainHasAllAgentsToldOfItAndNothingIsRecorded() {
-        var history = Scene.historyOfAWellCluster();
+        var history = Scene.historyOfAHealthyCluster();
         journal.persistForRecovery(PERSISTENCE_ID, List.copyOf(history));
         keys.now(new LeaderKey.Held(instance(1).value(), new Epoch(1), 9, Optional.empty()));
         var cluster = start();

@@ -153,7 +153,7 @@ class ClusterMessageSerializerTest {
     void carriesAPlan() {
         var scene = aCluster();
         var answer = PlannedDecision.of(
-                        DecisionContext.preview(scene.state(), scene.seen(), scene.now()),
+                        DecisionContext.preview(scene.state(), scene.observed(), scene.now()),
                         CommandRequest.of(new ClusterCommand.RemoveCluster(true)))
                 .preview(7);
 
@@ -170,7 +170,7 @@ class ClusterMessageSerializerTest {
                 new CommandAnswer.Accepted(
                         Optional.of(new OperationId("op-1")),
                         List.of(new CommandAnswer.Recorded(
-                                7, Scene.historyOfAWellCluster().getLast())),
+                                7, Scene.historyOfAHealthyCluster().getLast())),
                         7),
                 true);
         serialization.verifySerialization(

@@ -34,45 +34,45 @@ class NodeObservationsTest {
                 .isInstanceOfSatisfying(
                         Assessment.Wait.class, wait -> assertThat(wait.code()).isEqualTo("fencing"));
         var ended = new NodeEvent.FenceEnded(instance(1), new FenceOutcome.Unreachable("no route to host"));
-        var seen = NodeObservations.add(scene.state(), scene.seen(), ended, LATER);
-        assertThat(FailoverPolicy.assess(scene.state(), seen, LATER)).isInstanceOf(Assessment.Promote.class);
+        var observed = NodeObservations.add(scene.state(), scene.observed(), ended, LATER);
+        assertThat(FailoverPolicy.assess(scene.state(), observed, LATER)).isInstanceOf(Assessment.Promote.class);
     }
 
     @Test
     void aReportThatDiffersInFiguresOnlyIsARepetition() {
         var scene = aCluster();
-        var told = scene.seen().node(instance(2)).report().orElseThrow();
-        var seen = NodeObservations.add(scene.state(), scene.seen(), new NodeEvent.Reported(instance(2), told), LATER);
-        assertThat(NodeObservations.isRepeated(seen, new NodeEvent.Reported(instance(2), at("0/9000000", told))))
+        var told = scene.observed().node(instance(2)).report().orElseThrow();
+        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
+        assertThat(NodeObservations.isRepeated(observed, new NodeEvent.Reported(instance(2), at("0/9000000", told))))
                 .isTrue();
     }
 
     @Test
     void aReportOfAnotherServerStateIsNoRepetition() {
         var scene = aCluster();
-        var told = scene.seen().node(instance(2)).report().orElseThrow();
-        var seen = NodeObservations.add(scene.state(), scene.seen(), new NodeEvent.Reported(instance(2), told), LATER);
+        var told = scene.observed().node(instance(2)).report().orElseThrow();
+        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
         var stopped = with(PostgresReport.of(ServerState.STOPPED), told);
-        assertThat(NodeObservations.isRepeated(seen, new NodeEvent.Reported(instance(2), stopped)))
+        assertThat(NodeObservations.isRepeated(observed, new NodeEvent.Reported(instance(2), stopped)))
                 .isFalse();
     }
 
     @Test
     void theFirstReportAfterAnAttachmentIsNoRepetition() {
         var scene = aCluster();
-        var told = scene.seen().node(instance(2)).report().orElseThrow();
-        var seen = NodeObservations.add(scene.state(), scene.seen(), new NodeEvent.Attached(instance(2)), LATER);
-        assertThat(NodeObservations.isRepeated(seen, new NodeEvent.Reported(instance(2), told)))
+        var told = scene.observed().node(instance(2)).report().orElseThrow();
+        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Attached(instance(2)), LATER);
+        assertThat(NodeObservations.isRepeated(observed, new NodeEvent.Reported(instance(2), told)))
                 .isFalse();
     }
 
     @Test
     void aStandbyThatReportsIsSeenStreamingWhenTheLeaderConfirmsIt() {
         var scene = aCluster();
-        var told = scene.seen().node(instance(2)).report().orElseThrow();
-        var seen = NodeObservations.add(scene.state(), scene.seen(), new NodeEvent.Reported(instance(2), told), LATER);
-        assertThat(seen.node(instance(2)).streamingSeenAt()).contains(LATER);
-        assertThat(seen.node(instance(3))).isEqualTo(scene.seen().node(instance(3)));
+        var told = scene.observed().node(instance(2)).report().orElseThrow();
+        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
+        assertThat(observed.node(instance(2)).streamingSeenAt()).contains(LATER);
+        assertThat(observed.node(instance(3))).isEqualTo(scene.observed().node(instance(3)));
     }
 
     private static AgentReport at(String position, AgentReport report) {

@@ -355,7 +355,7 @@ class IncidentLogTest {
 
     @Test
     void remembersWhoHasAskedForAnOperation() {
-        var log = Failures.log(Scene.historyOfAWellCluster());
+        var log = Failures.log(Scene.historyOfAHealthyCluster());
         var operation = new OperationId("op-1");
         var alice = new Attribution("alice", Optional.empty(), Optional.empty());
 

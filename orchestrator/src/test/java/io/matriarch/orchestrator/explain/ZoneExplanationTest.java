@@ -45,7 +45,7 @@ class ZoneExplanationTest {
     }
 
     private static Risk risk(Scene scene) {
-        var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty());
+        var live = LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty());
         return RiskAssessment.of(new ClusterView(
                 KeptDefaults.in(scene.state()), 9, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(live)));
     }

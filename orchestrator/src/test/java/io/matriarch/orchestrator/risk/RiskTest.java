@@ -54,7 +54,7 @@ class RiskTest {
 
     private static ClusterView view(
             Scene scene, SortedMap<InstanceId, ArchiveReport> archives, Optional<Refusal> refusal) {
-        var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), refusal);
+        var live = LiveInputs.of(scene.state(), scene.observed(), scene.now(), refusal);
         return new ClusterView(
                 KeptDefaults.in(scene.state()), 9, List.of(), archives, new TreeMap<>(), Optional.of(live));
     }
@@ -223,7 +223,7 @@ class RiskTest {
         for (var seq : List.of(2, 3)) {
             scene.happened(new InstanceRemoved(Scene.instance(seq), false, scene.now()));
         }
-        var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty());
+        var live = LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty());
         var unconnected = new LiveInputs(
                 live.at(),
                 live.observed(),
@@ -275,7 +275,7 @@ class RiskTest {
     @Test
     void namesEachDefaultThatWaitsForTheNextApply() {
         var scene = aCluster();
-        var live = LiveInputs.of(scene.state(), scene.seen(), scene.now(), Optional.empty());
+        var live = LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty());
 
         var risk = RiskAssessment.of(
                 new ClusterView(scene.state(), 9, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(live)));

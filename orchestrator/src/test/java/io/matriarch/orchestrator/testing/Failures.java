@@ -51,8 +51,8 @@ public final class Failures {
                 .postgresCrashes(1, "0/3000200")
                 .react()
                 .after(Duration.ofMillis(50))
-                .pledgedAt(3, "0/3000000")
-                .pledgedAt(2, "0/3000100")
+                .detachedAt(3, "0/3000000")
+                .detachedAt(2, "0/3000100")
                 .react());
     }
 
@@ -78,7 +78,7 @@ public final class Failures {
 
     /** The whole journal of a scene that began with {@link Scene#aCluster}. */
     public static List<ClusterEvent> journal(Scene scene) {
-        var events = new ArrayList<>(Scene.historyOfAWellCluster());
+        var events = new ArrayList<>(Scene.historyOfAHealthyCluster());
         events.add(new ClusterReconfigured(
                 scene.state().settings(), events.getLast().at()));
         events.addAll(scene.recorded());

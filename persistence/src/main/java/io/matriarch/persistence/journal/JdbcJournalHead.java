@@ -15,10 +15,10 @@ public final class JdbcJournalHead implements JournalHead {
 
     private static final Logger log = LoggerFactory.getLogger(JdbcJournalHead.class);
 
-    private static final long TURN_TIMEOUT_SECONDS = 5;
+    private static final long PERMIT_TIMEOUT_SECONDS = 5;
 
     /** One query at a time, so that the clusters' queries leave connections for writes. */
-    private final Semaphore turn = new Semaphore(1, true);
+    private final Semaphore readPermit = new Semaphore(1, true);
 
     private final Transactions transactions;
     private final Executor blocking;
@@ -32,15 +32,15 @@ public final class JdbcJournalHead implements JournalHead {
     @Override
     public void ask(String persistenceId, Consumer<OptionalLong> answered) {
         try {
-            blocking.execute(() -> answered.accept(readInTurn(persistenceId)));
+            blocking.execute(() -> answered.accept(readWithPermit(persistenceId)));
         } catch (RejectedExecutionException closing) {
             answered.accept(OptionalLong.empty());
         }
     }
 
-    private OptionalLong readInTurn(String persistenceId) {
+    private OptionalLong readWithPermit(String persistenceId) {
         try {
-            if (!turn.tryAcquire(TURN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (!readPermit.tryAcquire(PERMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 return OptionalLong.empty();
             }
         } catch (InterruptedException closing) {
@@ -50,7 +50,7 @@ public final class JdbcJournalHead implements JournalHead {
         try {
             return read(persistenceId);
         } finally {
-            turn.release();
+            readPermit.release();
         }
     }
 

@@ -38,7 +38,7 @@ final class WriteCheck {
                 requireOpenStore(connection);
             }
             // Each write makes an H2 file longer for a while.
-            if (!writable || file.filter(WriteCheck::hasRoom).isEmpty()) {
+            if (!writable || file.filter(WriteCheck::hasFreeSpace).isEmpty()) {
                 write(connection);
             }
             if (!writable) {
@@ -76,7 +76,7 @@ final class WriteCheck {
         }
     }
 
-    private static boolean hasRoom(Path file) {
+    private static boolean hasFreeSpace(Path file) {
         try {
             return Files.getFileStore(file).getUsableSpace() >= AMPLE_BYTES;
         } catch (IOException unknown) {

@@ -63,9 +63,9 @@ public record Rollout(
     /** The event that ends it early. Its reason also says what is left. */
     public RolloutAbandoned abandoned(String reason, Instant at) {
         var restarted = turns.entrySet().stream()
-                .filter(turn ->
-                        turn.getValue().failure().isEmpty() || turn.getValue().times() > 1)
-                .map(turn -> turn.getKey().value())
+                .filter(step ->
+                        step.getValue().failure().isEmpty() || step.getValue().times() > 1)
+                .map(step -> step.getKey().value())
                 .collect(Collectors.joining(", "));
         var left = (turns.isEmpty() ? "; it has restarted no member" : "")
                 + (restarted.isEmpty() ? "" : "; restarted or being restarted: " + restarted)
@@ -87,17 +87,17 @@ public record Rollout(
     Rollout withFailedStep(OperationId by, String why) {
         var next = this;
         for (var entry : turns.entrySet()) {
-            var turn = entry.getValue();
-            if (turn.operation().equals(by)) {
-                next = next.with(entry.getKey(), new Step(by, turn.times(), turn.at(), Optional.of(why)));
+            var step = entry.getValue();
+            if (step.operation().equals(by)) {
+                next = next.with(entry.getKey(), new Step(by, step.times(), step.at(), Optional.of(why)));
             }
         }
         return next;
     }
 
-    private Rollout with(InstanceId instance, Step turn) {
+    private Rollout with(InstanceId instance, Step step) {
         var next = new TreeMap<>(turns);
-        next.put(instance, turn);
+        next.put(instance, step);
         return new Rollout(operation, startedAt, next, restart);
     }
 }

@@ -43,7 +43,7 @@ class StandbySetTest {
     }
 
     @Test
-    void onePledgeShortRevokesNothing() {
+    void oneDetachedStandbyTooFewFencesNothing() {
         var set = StandbySet.of(instances(3));
 
         assertThat(set.isFencedBy(instances(2))).isTrue();

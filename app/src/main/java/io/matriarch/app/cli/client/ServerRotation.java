@@ -61,7 +61,7 @@ final class ServerRotation {
         var failures = new LinkedHashMap<URI, Attempt.Failed<T>>();
         var giveUpAt = OptionalLong.empty();
         for (var round = 1; ; round++) {
-            for (var turn = 0; turn < servers.size(); turn++) {
+            for (var attempt = 0; attempt < servers.size(); attempt++) {
                 var server = servers.get(current);
                 // Longer in each round, in case all of them are only slow.
                 switch (whileAlive(server, PROBE.multipliedBy(Math.min(round, 3)), request)) {

@@ -113,7 +113,7 @@ final class BuildProgress {
             if (shell.isPast(giveUpAt)) {
                 throw CliFailure.failed(
                         "timed out after %s; the operation continues on the server, see matriarch list. Still waiting for: %s"
-                                .formatted(Amounts.seconds(timeout), abridged(seen.unwell())));
+                                .formatted(Amounts.seconds(timeout), abridged(seen.unhealthy())));
             }
             shell.rest(isLarge(plan) ? POLL_MANY : POLL);
         }
@@ -205,7 +205,7 @@ final class BuildProgress {
 
     private void tellCount(BuildStatus seen) {
         var now = shell.ticker().nanos();
-        var waiting = seen.unwell();
+        var waiting = seen.unhealthy();
         var count = "%d of %d instances are ready".formatted(seen.declared() - waiting.size(), seen.declared());
         if (count.equals(lastCount) && now - lastCountAt < SAME_COUNT.toNanos()) {
             return;

@@ -29,7 +29,7 @@ record BuildStatus(
     }
 
     private boolean isReady(RowBody row) {
-        return row.isWell() || fallbacks.contains(row.instance());
+        return row.isHealthy() || fallbacks.contains(row.instance());
     }
 
     List<String> failures() {
@@ -45,7 +45,7 @@ record BuildStatus(
     }
 
     /** What is still being waited for. */
-    List<String> unwell() {
+    List<String> unhealthy() {
         var servers = rows.stream()
                 .filter(row -> !isReady(row))
                 .map(row -> "%s is %s%s"
@@ -53,8 +53,8 @@ record BuildStatus(
                                 row.instance(),
                                 row.state(),
                                 row.note().map(" (%s)"::formatted).orElse("")));
-        var well = rows.stream().filter(RowBody::isWell).map(RowBody::instance).collect(Collectors.toSet());
-        var contents = pending.stream().filter(well::contains).map("%s has roles or databases pending"::formatted);
+        var healthy = rows.stream().filter(RowBody::isHealthy).map(RowBody::instance).collect(Collectors.toSet());
+        var contents = pending.stream().filter(healthy::contains).map("%s has roles or databases pending"::formatted);
         return Stream.concat(servers, contents).toList();
     }
 }

@@ -67,7 +67,7 @@ final class JobFollower {
     /** Returns the exit code. */
     int follow(Duration timeout) {
         begin();
-        var patience = new ServerRetry(shell);
+        var retry = new ServerRetry(shell);
         var deadline = shell.deadline(timeout);
         for (var next = answer.sequence() + 1; !pending.isEmpty(); ) {
             if (shell.isPast(deadline)) {
@@ -77,11 +77,11 @@ final class JobFollower {
             }
             shell.rest(POLL);
             var path = Paths.events(cluster, next);
-            var page = patience.ask(() -> server.get(path, EventsBody.class));
+            var page = retry.ask(() -> server.get(path, EventsBody.class));
             page.events().forEach(this::take);
             next = page.next();
             if (!pending.isEmpty()) {
-                patience
+                retry
                         .ask(() -> server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class))
                         .operations()
                         .stream()

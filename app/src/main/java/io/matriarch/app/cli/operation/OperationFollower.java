@@ -87,19 +87,19 @@ public final class OperationFollower {
         if (atOnce.isPresent()) {
             return exitCode(atOnce.get());
         }
-        var patience = new ServerRetry(shell);
+        var retry = new ServerRetry(shell);
         var giveUpAt = shell.deadline(timeout);
         var next = answer.sequence() + 1;
         var progressAt = shell.deadline(PROGRESS);
         while (!shell.isPast(giveUpAt)) {
             if (showsProgress && shell.isPast(progressAt)) {
                 tellProgress(
-                        patience.ask(() -> server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class)),
+                        retry.ask(() -> server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class)),
                         operation);
                 progressAt = shell.deadline(PROGRESS);
             }
             var path = Paths.events(cluster, next);
-            var page = patience.ask(() -> server.get(path, EventsBody.class));
+            var page = retry.ask(() -> server.get(path, EventsBody.class));
             for (var event : page.events()) {
                 tell(started, event);
                 var end = endOf(operation, event);

@@ -24,6 +24,6 @@ final class BuildStatusTest {
     void waitsForAnyOtherStoppedInstance() {
         var built = new BuildStatus(2, ROWS, List.of(), List.of(), Set.of("pg-test-3"));
         assertThat(built.isDone()).isFalse();
-        assertThat(built.unwell()).containsExactly("pg-test-2 is stopped");
+        assertThat(built.unhealthy()).containsExactly("pg-test-2 is stopped");
     }
 }
