@@ -1,5 +1,7 @@
 package io.matriarch.app.cli;
 
+import io.matriarch.app.cli.shell.HelpOption;
+import picocli.CommandLine.Mixin;
 import io.matriarch.agent.process.AgentMain;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -14,12 +16,8 @@ import picocli.CommandLine.Option;
         footer = {"", "Examples:", "  matriarch agent --config agent.json"})
 final class AgentCommand implements Callable<Integer> {
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Option(
             names = "--config",

@@ -1,5 +1,7 @@
 package io.matriarch.app.cli;
 
+import io.matriarch.app.cli.shell.HelpOption;
+import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.access.CaCommand;
 import io.matriarch.app.cli.access.TokenCommand;
 import io.matriarch.app.cli.backup.BackupCommand;
@@ -94,12 +96,8 @@ import picocli.CommandLine.TypeConversionException;
         })
 public final class Main implements Runnable {
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Option(
             names = {"-V", "--version"},

@@ -1,5 +1,7 @@
 package io.matriarch.app.demo;
 
+import io.matriarch.app.cli.shell.HelpOption;
+import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.simulator.installation.Account;
 import io.matriarch.simulator.installation.ChildProcesses;
@@ -47,12 +49,8 @@ public final class DemoCommand implements Subcommand, Callable<Integer> {
     private static final int DONE = 0;
     private static final int FAILED = 1;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Option(
             names = "--nodes",

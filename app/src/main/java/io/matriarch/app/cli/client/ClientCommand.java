@@ -1,18 +1,15 @@
 package io.matriarch.app.cli.client;
 
+import io.matriarch.app.cli.shell.HelpOption;
+import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Shell;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Option;
 
 /** The base of all commands that call the server. */
 public abstract class ClientCommand implements Callable<Integer> {
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     private final Shell shell;
 

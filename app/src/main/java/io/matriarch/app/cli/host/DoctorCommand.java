@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.host;
 
+import io.matriarch.app.cli.shell.HelpOption;
 import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
@@ -33,12 +34,8 @@ public final class DoctorCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private HostOptions shared;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Parameters(
             arity = "0..1",

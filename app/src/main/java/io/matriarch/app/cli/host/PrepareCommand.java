@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.host;
 
+import io.matriarch.app.cli.shell.HelpOption;
 import io.matriarch.app.cli.handover.PatroniMembers;
 import io.matriarch.app.cli.inventory.CallerSecrets;
 import io.matriarch.app.cli.shell.CliFailure;
@@ -46,12 +47,8 @@ public final class PrepareCommand implements Subcommand, Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private HostOptions shared;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Parameters(paramLabel = "INVENTORY", arity = "0..1", description = "Inventory file (YAML).")
     private @Nullable Path inventory;

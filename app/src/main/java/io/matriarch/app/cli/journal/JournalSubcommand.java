@@ -1,5 +1,7 @@
 package io.matriarch.app.cli.journal;
 
+import io.matriarch.app.cli.shell.HelpOption;
+import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.shell.CliFailure;
@@ -34,12 +36,8 @@ abstract class JournalSubcommand implements Callable<Integer> {
     /** The result as text and as JSON. */
     record Result(List<String> lines, ObjectNode json) {}
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Option(names = "--output", paramLabel = "text|json", description = "Output format (default: ${DEFAULT-VALUE}).")
     private OutputFormat output = OutputFormat.text;

@@ -1,5 +1,7 @@
 package io.matriarch.app.cli.simulator;
 
+import io.matriarch.app.cli.shell.HelpOption;
+import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.Pause;
@@ -38,12 +40,8 @@ public final class CalibrateCommand implements Subcommand, Callable<Integer> {
     /** sysexits.h: EX_UNAVAILABLE. */
     private static final int UNAVAILABLE = 69;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Option(
             names = "--rounds",

@@ -1,5 +1,7 @@
 package io.matriarch.app.cli.simulator;
 
+import io.matriarch.app.cli.shell.HelpOption;
+import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.determinism.DigestOutput;
@@ -94,12 +96,8 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
 
     private final Supplier<TrialEnvironment> laboratory;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // picocli looks at it
-    private boolean help;
+    @Mixin
+    final HelpOption help = new HelpOption();
 
     @Option(
             names = "--seeds",
