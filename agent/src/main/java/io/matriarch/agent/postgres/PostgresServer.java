@@ -225,10 +225,6 @@ public interface PostgresServer extends AutoCloseable {
             boolean onlyAsPrimary,
             CatchUp catchUp) {
 
-        /** An upstream that needs no catching up. */
-        public Upstream(String instance, NodeAddress address, int port, Optional<Epoch> epoch, boolean onlyAsPrimary) {
-            this(instance, address, port, epoch, onlyAsPrimary, CatchUp.NONE);
-        }
         /** An upstream without synchronous standbys. */
         public Upstream(String instance, NodeAddress address, int port) {
             this(instance, address, port, Optional.empty());
@@ -236,7 +232,7 @@ public interface PostgresServer extends AutoCloseable {
 
         /** An upstream that may also be a standby. */
         public Upstream(String instance, NodeAddress address, int port, Optional<Epoch> epoch) {
-            this(instance, address, port, epoch, false);
+            this(instance, address, port, epoch, false, CatchUp.NONE);
         }
 
         /** Whether both have the same address and port. */
@@ -302,25 +298,6 @@ public interface PostgresServer extends AutoCloseable {
                 Optional<OperationId> restoredBy)
                 implements DataDirectory {
 
-            /** A data directory that was never restored. */
-            public Present(
-                    SystemIdentifier system,
-                    Timeline timeline,
-                    Timeline checkpointTimeline,
-                    boolean standby,
-                    boolean cleanlyShutDown,
-                    Lsn checkpoint,
-                    int version) {
-                this(
-                        system,
-                        timeline,
-                        checkpointTimeline,
-                        standby,
-                        cleanlyShutDown,
-                        checkpoint,
-                        version,
-                        Optional.empty());
-            }
         }
     }
 

@@ -258,8 +258,7 @@ final class AgentWarmup {
 
     private DataDirectory directory() {
         var isStandby = running.filter(role -> role == ServerRole.STANDBY).isPresent();
-        return new DataDirectory.Present(
-                SYSTEM, new Timeline(1), new Timeline(1), isStandby, running.isEmpty(), END, 15);
+        return new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), isStandby, running.isEmpty(), END, 15, Optional.empty());
     }
 
     private PostgresReport report() {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.server;
 
+import io.matriarch.agent.extension.ExtensionSupply;
 import io.matriarch.agent.catalog.CatalogSync;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
@@ -44,7 +45,7 @@ public final class AdoptedServer implements AutoCloseable {
         this.settings = settings;
         files = new ServerFiles(account);
         sql = new Sql(() -> Sql.Target.superuser(home, settings), waiting.ticker());
-        server = new LocalPostgres(home, settings, account, waiting.ticker(), waiting.pause(), clock);
+        server = new LocalPostgres(home, settings, account, ExtensionSupply.NONE, waiting.ticker(), waiting.pause(), clock);
         saved = InheritedConfiguration.directory(home);
     }
 

@@ -93,12 +93,6 @@ public final class LocalPostgres implements PostgresServer {
     private final LocalUpgrade upgrade;
     private final WalStorage storage;
 
-    /** For a host on which an operator installs the extensions. */
-    public LocalPostgres(
-            Home home, ServerSettings settings, OsAccount account, Ticker ticker, Pause pause, InstantSource clock) {
-        this(home, settings, account, ExtensionSupply.NONE, ticker, pause, clock);
-    }
-
     /**
      * @param account under which PostgreSQL runs
      * @param extensions installs those that the host lacks

@@ -39,41 +39,14 @@ public record PersistedState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Waiver> waiver)
         implements PersistedStateBuilder.With {
 
-    /** With a write deadline. */
-    public PersistedState(
-            Epoch accepted,
-            Optional<Assignment> assignment,
-            Optional<LeaseHandle> lease,
-            List<Outcome> outcomes,
-            Optional<Duration> abstains,
-            Optional<StorageReport> storage) {
-        this(accepted, assignment, lease, outcomes, abstains, storage, Optional.empty());
-    }
-
-    /** Without a rewind or clone. */
-    public PersistedState(
-            Epoch accepted,
-            Optional<Assignment> assignment,
-            Optional<LeaseHandle> lease,
-            List<Outcome> outcomes,
-            Optional<Duration> abstains) {
-        this(accepted, assignment, lease, outcomes, abstains, Optional.empty());
-    }
-
     /** A new agent's. */
     public static final PersistedState NONE =
-            new PersistedState(Epoch.NONE, Optional.empty(), Optional.empty(), List.of());
+            new PersistedState(Epoch.NONE, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final int MOST_OUTCOMES = 32;
 
     public PersistedState {
         outcomes = List.copyOf(outcomes);
-    }
-
-    /** Without a failsafe acknowledgement. */
-    public PersistedState(
-            Epoch accepted, Optional<Assignment> assignment, Optional<LeaseHandle> lease, List<Outcome> outcomes) {
-        this(accepted, assignment, lease, outcomes, Optional.empty());
     }
 
     public PersistedState accept(Assignment goal) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.state;
 
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.Lsn;
 import java.util.Optional;
 
@@ -13,12 +14,13 @@ import java.util.Optional;
  * @param recordNotBefore when etcd may be asked again
  * @param holdNotBefore when PostgreSQL may be told again to hold commits
  */
+@Withers
 public record ReplicationLag(
         Optional<Check> measured,
         Optional<Boolean> recorded,
         Optional<Long> exposedSince,
         long recordNotBefore,
-        long holdNotBefore) {
+        long holdNotBefore) implements ReplicationLagBuilder.With {
 
     /**
      * One comparison of the positions in a {@code PostgresReport}.
@@ -72,7 +74,7 @@ public record ReplicationLag(
     }
 
     public ReplicationLag holdAgain(long notBefore) {
-        return new ReplicationLag(measured, recorded, exposedSince, recordNotBefore, notBefore);
+        return withHoldNotBefore(notBefore);
     }
 
     private ReplicationLag with(Optional<Check> check, Optional<Boolean> value, long now, long notBefore) {

@@ -244,7 +244,7 @@ public final class AgentWorld {
     boolean endIsReadable = true;
 
     public static DataDirectory.Present directory(boolean standby, boolean clean) {
-        return new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), standby, clean, new Lsn(900), 15);
+        return new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), standby, clean, new Lsn(900), 15, Optional.empty());
     }
 
     public AgentWorld runningPrimary() {
@@ -378,14 +378,7 @@ public final class AgentWorld {
     /** Another process kills the postmaster. */
     public AgentWorld postmasterDies() {
         running = Optional.empty();
-        disk = new DataDirectory.Present(
-                SYSTEM,
-                new Timeline(1),
-                new Timeline(1),
-                ((DataDirectory.Present) disk).standby(),
-                false,
-                new Lsn(900),
-                15);
+        disk = new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), ((DataDirectory.Present) disk).standby(), false, new Lsn(900), 15, Optional.empty());
         step(new Input.PostmasterExited());
         return this;
     }
@@ -725,7 +718,7 @@ public final class AgentWorld {
                         SYSTEM, new Timeline(2), new Timeline(2), false, true, new Lsn(500), 15, Optional.of(restore));
             case ServerWork.DeleteData _ -> disk = new DataDirectory.Absent();
             case ServerWork.Checkpoint _ ->
-                disk = new DataDirectory.Present(SYSTEM, timeline, timeline, false, false, new Lsn(900), 15);
+                disk = new DataDirectory.Present(SYSTEM, timeline, timeline, false, false, new Lsn(900), 15, Optional.empty());
             case ServerWork.Converge _, ServerWork.DiscardReplaced _, ServerWork.Reconfigure _ -> {}
         }
         return new WorkResult.Plain(new Outcome.Done());

@@ -276,8 +276,7 @@ class StorageGuardsTest {
 
     private static Optional<WalDamage> damageWithoutAnEndOfWal(int version) {
         var world = new AgentWorld()
-                .stopped(new DataDirectory.Present(
-                        AgentWorld.SYSTEM, new Timeline(1), new Timeline(1), false, false, new Lsn(900), version));
+                .stopped(new DataDirectory.Present(AgentWorld.SYSTEM, new Timeline(1), new Timeline(1), false, false, new Lsn(900), version, Optional.empty()));
         world.endIsReadable = false;
         return storage(world.runs(Duration.ofSeconds(5))).damage();
     }

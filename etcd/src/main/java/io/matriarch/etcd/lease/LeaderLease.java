@@ -117,12 +117,8 @@ public interface LeaderLease extends AutoCloseable {
             this(standbys, revokedAt, held, again, Optional.empty(), Epoch.NONE);
         }
 
-        /** For a first claim of its epoch. */
-        public Claim(Optional<StandbySet> standbys, Optional<Long> revokedAt, Optional<Epoch> held) {
-            this(standbys, revokedAt, held, false);
-        }
         /** Without synchronous standbys; the key has to be free. */
-        public static final Claim PLAIN = new Claim(Optional.empty(), Optional.empty(), Optional.empty());
+        public static final Claim PLAIN = new Claim(Optional.empty(), Optional.empty(), Optional.empty(), false);
     }
 
     /** The result of acquiring the key. */

@@ -62,7 +62,7 @@ class LeaseProtocolTest {
     @Test
     void owesNothingOfTheLastLeaderWhoseWritesEnoughOfItsStandbysHave() {
         var counted = settled();
-        var claim = new Claim(Optional.of(OF_TWO), Optional.of(counted.revision()), Optional.of(new Epoch(1)));
+        var claim = new Claim(Optional.of(OF_TWO), Optional.of(counted.revision()), Optional.of(new Epoch(1)), false);
 
         assertThat(etcd.run(two.acquire(new Epoch(2), claim, TTL)))
                 .isInstanceOfSatisfying(
@@ -74,7 +74,7 @@ class LeaseProtocolTest {
     void owesWhatALaterLeaderMayHaveAcknowledgedThanTheOneWhoseWritesTheyHave() {
         var counted = settled();
         var later = stored(taken(two, 2, Optional.of(OF_TWO), Optional.of(counted.revision())));
-        var claim = new Claim(Optional.of(OF_ONE), Optional.of(later.revision()), Optional.of(new Epoch(1)));
+        var claim = new Claim(Optional.of(OF_ONE), Optional.of(later.revision()), Optional.of(new Epoch(1)), false);
 
         assertThat(etcd.run(one.acquire(new Epoch(3), claim, TTL)))
                 .isInstanceOfSatisfying(
@@ -212,7 +212,7 @@ class LeaseProtocolTest {
 
     private Acquisition acquire(
             LeaseProtocol who, long epoch, Optional<StandbySet> standbys, Optional<Long> revokedAt) {
-        return etcd.run(who.acquire(new Epoch(epoch), new Claim(standbys, revokedAt, Optional.empty()), TTL));
+        return etcd.run(who.acquire(new Epoch(epoch), new Claim(standbys, revokedAt, Optional.empty(), false), TTL));
     }
 
     private Acquisition.Taken taken(

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.value.Require;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param zones of its hosts
  * @param sync its settings of synchronous replication
  */
+@Withers
 public record FaultPlan(
         int nodes,
         int offline,
@@ -22,7 +24,7 @@ public record FaultPlan(
         boolean whileBuilding,
         List<PlannedFault> faults,
         ZoneLayout zones,
-        SyncLayout sync) {
+        SyncLayout sync) implements FaultPlanBuilder.With {
 
     public static final int LEAST_NODES = 2;
     public static final int MOST_NODES = 9;
@@ -48,25 +50,9 @@ public record FaultPlan(
         faults = faults.stream().sorted(Comparator.comparing(PlannedFault::at)).toList();
     }
 
-    /** With the default settings of synchronous replication. */
-    public FaultPlan(
-            int nodes,
-            int offline,
-            boolean standbyCluster,
-            boolean whileBuilding,
-            List<PlannedFault> faults,
-            ZoneLayout zones) {
-        this(nodes, offline, standbyCluster, whileBuilding, faults, zones, SyncLayout.DEFAULT);
-    }
-
-    /** For hosts without zones. */
-    public FaultPlan(int nodes, int offline, boolean standbyCluster, boolean whileBuilding, List<PlannedFault> faults) {
-        this(nodes, offline, standbyCluster, whileBuilding, faults, ZoneLayout.NONE);
-    }
-
     /** Faults that begin when the cluster is ready, with no offline instance. */
     public FaultPlan(int nodes, List<PlannedFault> faults) {
-        this(nodes, 0, false, false, faults);
+        this(nodes, 0, false, false, faults, ZoneLayout.NONE, SyncLayout.DEFAULT);
     }
 
     /** Whether agents start by themselves and decide when no orchestrator does. */
@@ -74,19 +60,9 @@ public record FaultPlan(
         return faults.stream().anyMatch(planned -> planned.fault() instanceof Fault.Unattended);
     }
 
-    /** The plan with other faults. */
-    public FaultPlan with(List<PlannedFault> others) {
-        return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, others, zones, sync);
-    }
-
-    /** The plan under other settings of synchronous replication. */
-    public FaultPlan with(SyncLayout other) {
-        return new FaultPlan(nodes, offline, standbyCluster, whileBuilding, faults, zones, other);
-    }
-
     /** The plan for a cluster of another size, with no offline instance. */
     public FaultPlan on(int otherNodes) {
-        return new FaultPlan(otherNodes, 0, standbyCluster, whileBuilding, faults, zones, sync);
+        return with().nodes(otherNodes).offline(0).build();
     }
 
     /** What the operator is to ask for, in the plan's order. With any, this is a trial of operations. */

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.fault;
 
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
  * @param rpoBytes {@code pg_rpo} of the cluster, where it is not the default
  * @param workload of its trial; without one no client runs on the primary's host
  */
+@Withers
 public record StoredPlan(
         Optional<String> name,
         Optional<String> why,
@@ -23,29 +25,10 @@ public record StoredPlan(
         Optional<Duration> rto,
         OptionalLong rpoBytes,
         FaultPlan plan,
-        Optional<Workload> workload) {
-
-    /** One without a workload. */
-    public StoredPlan(
-            Optional<String> name,
-            Optional<String> why,
-            Optional<String> profile,
-            OptionalLong seed,
-            Optional<Duration> rto,
-            OptionalLong rpoBytes,
-            FaultPlan plan) {
-        this(name, why, profile, seed, rto, rpoBytes, plan, Optional.empty());
-    }
+        Optional<Workload> workload) implements StoredPlanBuilder.With {
 
     /** A plan with only its seed. */
     public static StoredPlan of(long seed, FaultPlan plan) {
-        return new StoredPlan(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.of(seed),
-                Optional.empty(),
-                OptionalLong.empty(),
-                plan);
+        return new StoredPlan(Optional.empty(), Optional.empty(), Optional.empty(), OptionalLong.of(seed), Optional.empty(), OptionalLong.empty(), plan, Optional.empty());
     }
 }

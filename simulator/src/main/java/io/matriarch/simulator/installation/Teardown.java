@@ -1,5 +1,6 @@
 package io.matriarch.simulator.installation;
 
+import io.matriarch.agent.system.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.live;
 
+import io.matriarch.agent.sql.UnixSocketFactory;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.installation.InstallationFailure;
@@ -136,7 +137,9 @@ final class LiveClients {
     Connection connect(LabHost host, boolean onTheHost) throws SQLException {
         var properties = properties(lab);
         if (onTheHost) {
-            properties.setProperty("socketFactory", UnixSockets.class.getName());
+            properties.setProperty("socketFactory", UnixSocketFactory.class.getName());
+            // No timeout: a local client waits until it is answered or interrupted.
+            properties.setProperty("socketTimeout", "0");
             properties.setProperty("socketFactoryArg", lab.socket(host).toString());
         }
         return DriverManager.getConnection(lab.url(host), properties);

@@ -287,17 +287,7 @@ public final class LiveTrial implements AutoCloseable {
         private TrialResult result(List<TimedEvent> seen) {
             var counts = new TreeMap<>(coverage.counts());
             checkers.exempted().forEach((reason, often) -> counts.put(TrialResult.EXCUSED + reason, often));
-            return new TrialResult(
-                    seed,
-                    plan,
-                    violations,
-                    checkers.outages(),
-                    kept.losses(),
-                    0,
-                    seen.size(),
-                    observations.nowNanos(),
-                    counts,
-                    Duration.ofNanos(wholeNanos - healedNanos));
+            return new TrialResult(seed, plan, violations, checkers.outages(), kept.losses(), 0, seen.size(), observations.nowNanos(), counts, Duration.ofNanos(wholeNanos - healedNanos), Optional.empty());
         }
 
         private List<String> notDone() {

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.measurement;
 
+import io.matriarch.agent.extension.ExtensionSupply;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -88,13 +89,7 @@ final class PostgresServers implements AutoCloseable {
         for (var member : members) {
             var own = new ServerSettings(
                     member.instance(), member.address(), settings, members, PASSWORD, PASSWORD, new TreeMap<>());
-            var adapter = new LocalPostgres(
-                    Home.below(bench.directory(), member.instance(), List.of()),
-                    own,
-                    account(),
-                    bench.ticker(),
-                    bench.pause(),
-                    InstantSource.system());
+            var adapter = new LocalPostgres(Home.below(bench.directory(), member.instance(), List.of()), own, account(), ExtensionSupply.NONE, bench.ticker(), bench.pause(), InstantSource.system());
             servers.add(new Server(adapter, member.address(), settings.port()));
         }
     }

@@ -1,5 +1,8 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.fault.SyncLayout;
+import io.matriarch.simulator.fault.ZoneLayout;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
@@ -116,8 +119,7 @@ sealed interface FaultScenario {
 
         @Override
         public TrialSettings settings(TrialSettings usual) {
-            return new TrialSettings(
-                    usual.bounds(), usual.calibration(), nodes, nodes, usual.length(), usual.faultsUntil());
+            return usual.with().leastNodes(nodes).mostNodes(nodes).workload(Workload.REMOTE_ONLY).build();
         }
 
         @Override
@@ -137,7 +139,7 @@ sealed interface FaultScenario {
         @Override
         public FaultPlan plan(TrialSettings settings, long seed) {
             var plan = faults.plan(settings, seed);
-            return new FaultPlan(plan.nodes(), 1, plan.standbyCluster(), plan.whileBuilding(), plan.faults());
+            return plan.with().offline(1).zones(ZoneLayout.NONE).sync(SyncLayout.DEFAULT).build();
         }
     }
 

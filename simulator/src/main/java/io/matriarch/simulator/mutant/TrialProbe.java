@@ -1,5 +1,6 @@
 package io.matriarch.simulator.mutant;
 
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.history.TraceEvent;
@@ -43,13 +44,7 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
 
     /** Longer trials, for scenarios with several faults in a row. */
     private static TrialSettings lasting(TrialSettings usual) {
-        return new TrialSettings(
-                usual.bounds(),
-                usual.calibration(),
-                usual.leastNodes(),
-                usual.mostNodes(),
-                usual.length().plus(LONGER),
-                usual.faultsUntil().plus(LONGER));
+        return usual.with().length(usual.length().plus(LONGER)).faultsUntil(usual.faultsUntil().plus(LONGER)).workload(Workload.REMOTE_ONLY).build();
     }
 
     @Override

@@ -75,7 +75,7 @@ record VirtualTakeover(AgentEnvironment host, HandoverFiles files, VirtualAgent 
     private void keep(Assignment assignment, Optional<LeaderLease.LeaseHandle> held, Runnable then) {
         host.stateFile()
                 .write(
-                        new PersistedState(assignment.epoch(), Optional.of(assignment), held, List.of()),
+                        PersistedState.NONE.withAccepted(assignment.epoch()).withAssignment(Optional.of(assignment)).withLease(held),
                         agent,
                         saved -> {
                             if (saved) {

@@ -101,18 +101,6 @@ public final class Orchestrators {
         }
     }
 
-    /** With production's delay before a takeover. */
-    public Orchestrators(
-            AkkaRuntime runtime,
-            VirtualTime time,
-            RandomSource randomSource,
-            Calibration calibration,
-            History history,
-            ClusterName cluster,
-            IntFunction<ClusterDependencies> dependenciesOf) {
-        this(runtime, time, randomSource, calibration, history, cluster, dependenciesOf, SPLIT_BRAIN_DELAY);
-    }
-
     /**
      * Orchestrators of the trial that has begun in {@code runtime}; none runs yet.
      *

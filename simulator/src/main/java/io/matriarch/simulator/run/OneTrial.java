@@ -118,16 +118,11 @@ public final class OneTrial {
     }
 
     private StoredPlan stored(TrialSettings settings, long seed, FaultPlan plan) {
-        var bare = StoredPlan.of(seed, plan);
-        return new StoredPlan(
-                bare.name(),
-                bare.why(),
-                Optional.of(setup.profile().name()),
-                bare.seed(),
-                Optional.of(settings.bounds().rto()),
-                OptionalLong.of(settings.bounds().rpoBytes()),
-                plan,
-                Optional.of(settings.workload()).filter(workload -> !workload.equals(Workload.REMOTE_ONLY)));
+        return StoredPlan.of(seed, plan)
+                .withProfile(Optional.of(setup.profile().name()))
+                .withRto(Optional.of(settings.bounds().rto()))
+                .withRpoBytes(OptionalLong.of(settings.bounds().rpoBytes()))
+                .withWorkload(Optional.of(settings.workload()).filter(workload -> !workload.equals(Workload.REMOTE_ONLY)));
     }
 
     private void keep(long seed, String json) throws IOException {

@@ -114,8 +114,8 @@ public final class Shrinker {
         for (var from = 0; from < faults.size(); from += size) {
             var rest = new ArrayList<>(faults.subList(0, from));
             rest.addAll(faults.subList(Math.min(faults.size(), from + size), faults.size()));
-            if (rest.size() < faults.size() && accept(plan.with(rest))) {
-                return Optional.of(plan.with(rest));
+            if (rest.size() < faults.size() && accept(plan.withFaults(rest))) {
+                return Optional.of(plan.withFaults(rest));
             }
         }
         return Optional.empty();
@@ -150,7 +150,7 @@ public final class Shrinker {
     private static FaultPlan replaced(FaultPlan plan, int index, UnaryOperator<PlannedFault> change) {
         var faults = new ArrayList<>(plan.faults());
         faults.set(index, change.apply(faults.get(index)));
-        return plan.with(faults);
+        return plan.withFaults(faults);
     }
 
     /** A sixteenth, an eighth, a quarter, a half: the shortest first. */

@@ -38,32 +38,6 @@ public record TrialResult(
     /** The prefix of an exemption's key in {@link #coverage}; the invariant's number and the reason follow. */
     public static final String EXCUSED = "excused ";
 
-    /** One in which needless failovers were not counted. */
-    public TrialResult(
-            long seed,
-            FaultPlan plan,
-            List<Violation> violations,
-            List<Outage> outages,
-            List<Loss> losses,
-            long digest,
-            long happenings,
-            long virtualNanos,
-            SortedMap<String, Integer> coverage,
-            Duration cameRightIn) {
-        this(
-                seed,
-                plan,
-                violations,
-                outages,
-                losses,
-                digest,
-                happenings,
-                virtualNanos,
-                coverage,
-                cameRightIn,
-                Optional.empty());
-    }
-
     /** One that was healthy from the end of its faults on. */
     public TrialResult(
             long seed,
@@ -75,7 +49,7 @@ public record TrialResult(
             long happenings,
             long virtualNanos,
             SortedMap<String, Integer> coverage) {
-        this(seed, plan, violations, outages, losses, digest, happenings, virtualNanos, coverage, Duration.ZERO);
+        this(seed, plan, violations, outages, losses, digest, happenings, virtualNanos, coverage, Duration.ZERO, Optional.empty());
     }
 
     public TrialResult {

@@ -1,5 +1,6 @@
 package io.matriarch.simulator.trial;
 
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.value.Require;
 import io.matriarch.simulator.calibration.Calibration;
@@ -23,6 +24,7 @@ import java.util.Comparator;
  * @param faultsUntil when all faults end, counted from the start of the trial
  * @param workload what clients write, and how disks and processes are delayed
  */
+@Withers
 public record TrialSettings(
         Bounds bounds,
         Calibration calibration,
@@ -30,7 +32,7 @@ public record TrialSettings(
         int mostNodes,
         Duration length,
         Duration faultsUntil,
-        Workload workload) {
+        Workload workload) implements TrialSettingsBuilder.With {
 
     /** The time reserved for building the cluster, since plans are drawn before its real duration is known. */
     private static final Duration BUILDING = Duration.ofSeconds(15);
@@ -52,21 +54,9 @@ public record TrialSettings(
                 length);
     }
 
-    /** With {@link Workload#REMOTE_ONLY}. */
-    public TrialSettings(
-            Bounds bounds,
-            Calibration calibration,
-            int leastNodes,
-            int mostNodes,
-            Duration length,
-            Duration faultsUntil) {
-        this(bounds, calibration, leastNodes, mostNodes, length, faultsUntil, Workload.REMOTE_ONLY);
-    }
-
     /** 120 virtual seconds, including building the cluster and its recovery. */
     public static TrialSettings defaults(Calibration calibration) {
-        return new TrialSettings(
-                Bounds.DEFAULT, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
+        return new TrialSettings(Bounds.DEFAULT, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
     }
 
     /** The settings under test. */
@@ -81,19 +71,7 @@ public record TrialSettings(
     public TrialSettings withBounds(Duration rto, long rpoBytes) {
         var needed = rto.multipliedBy(4);
         var longer = needed.compareTo(length) > 0;
-        return new TrialSettings(
-                new Bounds(rto, rpoBytes),
-                calibration,
-                leastNodes,
-                mostNodes,
-                longer ? needed : length,
-                longer ? needed.dividedBy(2) : faultsUntil,
-                workload);
-    }
-
-    /** These under another workload. */
-    public TrialSettings withWorkload(Workload other) {
-        return new TrialSettings(bounds, calibration, leastNodes, mostNodes, length, faultsUntil, other);
+        return with().bounds(new Bounds(rto, rpoBytes)).length(longer ? needed : length).faultsUntil(longer ? needed.dividedBy(2) : faultsUntil).build();
     }
 
     /** These with what a profile says of its clusters. */
@@ -121,8 +99,7 @@ public record TrialSettings(
 
     private TrialSettings until(Duration lastFault) {
         var until = lastFault.plus(BUILDING);
-        return new TrialSettings(
-                bounds, calibration, leastNodes, mostNodes, until.plus(length.minus(faultsUntil)), until, workload);
+        return with().length(until.plus(length.minus(faultsUntil))).faultsUntil(until).build();
     }
 
     /** Whether bounds and times are those that come with this version. */
@@ -155,7 +132,7 @@ public record TrialSettings(
     public FaultPlan draw(Profile profile, long seed, int most, Duration faultWindow) {
         var plan = profile.draw(seed, leastNodes, most, faultWindow);
         return profile.durability() == Profile.Durability.DEFAULT
-                ? plan.with(SyncLayout.withoutRpo(bounds.rto()))
+                ? plan.withSync(SyncLayout.withoutRpo(bounds.rto()))
                 : plan;
     }
 }

@@ -157,14 +157,7 @@ final class World {
         }
         copies = original -> spareMachine(original, randomSource, calibration);
         patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
-        orchestrators = new Orchestrators(
-                runtime,
-                time,
-                randomSource,
-                calibration,
-                history,
-                spec.name(),
-                number -> surroundings(number, randomSource, settings));
+        orchestrators = new Orchestrators(runtime, time, randomSource, calibration, history, spec.name(), number -> surroundings(number, randomSource, settings), Orchestrators.SPLIT_BRAIN_DELAY);
         clients = new Clients(
                 time,
                 randomSource,

@@ -51,11 +51,7 @@ class NoStaleCommandTakesEffectTest {
         story.tells(B, new ToAgent.Perform(operation, new Epoch(2), ToAgent.Work.RESTART))
                 .happens(new TraceEvent.PledgeSaved(
                         B,
-                        new PersistedState(
-                                new Epoch(3),
-                                Optional.empty(),
-                                Optional.empty(),
-                                List.of(new Outcome(operation, Optional.empty())))))
+                        PersistedState.NONE.withAccepted(new Epoch(3)).withOutcomes(List.of(new Outcome(operation, Optional.empty())))))
                 .violates(RULE, operation.value());
     }
 
@@ -93,8 +89,7 @@ class NoStaleCommandTakesEffectTest {
         HistoryBuilder.ofAWholeCluster()
                 .happens(new TraceEvent.PledgeSaved(
                         B,
-                        new PersistedState(
-                                new Epoch(1), Optional.empty(), Optional.empty(), List.of(outcome, outcome))))
+                        PersistedState.NONE.withAccepted(new Epoch(1)).withOutcomes(List.of(outcome, outcome))))
                 .violates(RULE, "pg-test-2 performed op-9 twice");
     }
 }

@@ -47,7 +47,7 @@ class PersistBeforeAnswerTest {
         HistoryBuilder.ofAWholeCluster().hearsOutcome(B, done).violates(RULE, "reports restart as finished");
         HistoryBuilder.ofAWholeCluster()
                 .happens(new TraceEvent.PledgeSaved(
-                        B, new PersistedState(new Epoch(1), Optional.empty(), Optional.empty(), List.of(done))))
+                        B, PersistedState.NONE.withAccepted(new Epoch(1)).withOutcomes(List.of(done))))
                 .hearsOutcome(B, done)
                 .keeps(RULE);
     }
@@ -63,8 +63,7 @@ class PersistBeforeAnswerTest {
         HistoryBuilder.ofAWholeCluster()
                 .happens(new TraceEvent.PledgeSaved(
                         B,
-                        new PersistedState(
-                                new Epoch(1), Optional.empty(), Optional.empty(), List.of(), Optional.of(binds))))
+                        PersistedState.NONE.withAccepted(new Epoch(1)).withAbstains(Optional.of(binds))))
                 .happens(promises)
                 .keeps(RULE);
     }

@@ -256,13 +256,13 @@ public final class HistoryBuilder {
 
     public HistoryBuilder pledges(InstanceId instance, int epoch) {
         return happens(new TraceEvent.PledgeSaved(
-                instance, new PersistedState(new Epoch(epoch), Optional.empty(), Optional.empty(), List.of())));
+                instance, PersistedState.NONE.withAccepted(new Epoch(epoch))));
     }
 
     /** Its agent has on disk what it was told. */
     public HistoryBuilder pledges(InstanceId instance, Assignment goal) {
         return happens(new TraceEvent.PledgeSaved(
-                instance, new PersistedState(goal.epoch(), Optional.of(goal), Optional.empty(), List.of())));
+                instance, PersistedState.NONE.withAccepted(goal.epoch()).withAssignment(Optional.of(goal))));
     }
 
     /** To follow the second instance in that epoch. */

@@ -39,7 +39,7 @@ class VirtualStateFileTest {
     }
 
     private static PersistedState pledge(long epoch) {
-        return new PersistedState(new Epoch(epoch), Optional.empty(), Optional.empty(), List.of());
+        return PersistedState.NONE.withAccepted(new Epoch(epoch));
     }
 
     @Test

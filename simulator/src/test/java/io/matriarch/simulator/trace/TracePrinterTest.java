@@ -117,7 +117,7 @@ class TracePrinterTest {
         story.on(
                 seconds(21.002),
                 new TraceEvent.PledgeSaved(
-                        PG2, new PersistedState(NEXT, Optional.empty(), Optional.empty(), List.of())));
+                        PG2, PersistedState.NONE.withAccepted(NEXT)));
         story.on(seconds(21.003), new TraceEvent.KeyTaken("pg-sim-2", NEXT, 99));
         var promote = new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty());
         story.on(seconds(21.004), new TraceEvent.WorkBegun(PG2, promote, NEXT));

@@ -85,7 +85,7 @@ final class ExplainedTrialsTest {
                 new PlannedFault(Duration.ofSeconds(5), Duration.ofSeconds(30), new Fault.HostCrashed(Target.LEADER));
         var result = run(
                 DEFAULTS.withBounds(DEFAULTS.bounds().rto(), rpoBytes),
-                new FaultPlan(3, 0, false, false, List.of(crash)),
+                new FaultPlan(3, List.of(crash)),
                 1);
 
         var seen = result.outages().getFirst();

@@ -2,6 +2,8 @@ package io.matriarch.simulator.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.simulator.fault.SyncLayout;
+import io.matriarch.simulator.fault.ZoneLayout;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
@@ -24,7 +26,7 @@ class StandbyClusterTest {
         try (var trial = new Trial(AkkaRuntime.create())) {
             return trial.run(
                     TrialSettings.defaults(Calibration.shipped()),
-                    new FaultPlan(3, 0, true, false, List.of(faults)),
+                    new FaultPlan(3, 0, true, false, List.of(faults), ZoneLayout.NONE, SyncLayout.DEFAULT),
                     1,
                     History.Precision.MOMENTS,
                     (_, traceEvent) -> happenings.add(traceEvent));

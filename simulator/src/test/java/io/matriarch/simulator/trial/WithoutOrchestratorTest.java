@@ -191,7 +191,7 @@ final class WithoutOrchestratorTest {
         var settings = DEFAULTS.withBounds(DEFAULTS.bounds().rto(), rpoBytes);
         var result = TRIAL.run(
                 settings,
-                new FaultPlan(nodes, offline, false, false, List.of(faults)),
+                new FaultPlan(nodes, List.of(faults)).withOffline(offline),
                 1,
                 History.Precision.MOMENTS,
                 this::hear);
