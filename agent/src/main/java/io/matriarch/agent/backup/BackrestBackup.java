@@ -47,14 +47,14 @@ public final class BackrestBackup {
     private final BackrestFiles files;
     private final ProgramRunner commands;
     private final BackupStandby standby;
-    private final RepositorySpace room;
+    private final RepositorySpace space;
 
     public BackrestBackup(Home home, OsAccount account, Ticker ticker) {
         this.home = home;
         files = new BackrestFiles(home);
         commands = new ProgramRunner(account, home.directory());
         standby = new BackupStandby(home, commands, ticker);
-        room = new RepositorySpace(home, DiskSpace::at);
+        space = new RepositorySpace(home, DiskSpace::at);
     }
 
     /** Whether a repository can take a backup. */
@@ -105,7 +105,7 @@ public final class BackrestBackup {
     }
 
     private Optional<String> obstacle(Job job) {
-        return room.shortage(job.backups(), job.repository(), expectedBytes(job));
+        return space.shortage(job.backups(), job.repository(), expectedBytes(job));
     }
 
     /**

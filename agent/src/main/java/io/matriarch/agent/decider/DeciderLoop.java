@@ -71,12 +71,12 @@ public final class DeciderLoop {
 
     /** The agent has a new report. The first one starts the loop. */
     public void reported(OwnView next) {
-        var isNews = own.filter(last -> next.report().differsOnlyInNumbers(last.report()))
+        var hasChanged = own.filter(last -> next.report().differsOnlyInNumbers(last.report()))
                 .isEmpty();
         var isFirst = own.isEmpty();
         own = Optional.of(next);
         link.reported(next);
-        if (isFirst || (isNews && !orchestrated)) {
+        if (isFirst || (hasChanged && !orchestrated)) {
             wake();
         }
     }

@@ -44,7 +44,7 @@ final class Term {
     /** By how much the last decider's clock was ahead of this one. */
     private Duration offset = Duration.ZERO;
 
-    private Optional<Observations> seen = Optional.empty();
+    private Optional<Observations> observed = Optional.empty();
     private Optional<Unconfirmed> unconfirmed = Optional.empty();
     private long renewedAt;
     private long busyAt;
@@ -70,7 +70,7 @@ final class Term {
     boolean isSettled(DeciderView view) {
         var now = host.ticker().nanos();
         var isNeeded = view.members().entrySet().stream()
-                .filter(member -> seen.filter(
+                .filter(member -> observed.filter(
                                 known -> known.node(member.getKey()).isAttached())
                         .isPresent())
                 .flatMap(member -> member.getValue().report().content().stream())
@@ -99,12 +99,12 @@ final class Term {
         unconfirmed.filter(last -> view.entries() > last.entries()).ifPresent(last -> host.decided(last.events()));
         unconfirmed = Optional.empty();
         var local = host.clock().instant();
-        if (seen.isEmpty() && local.isBefore(state.lastStepAt())) {
+        if (observed.isEmpty() && local.isBefore(state.lastStepAt())) {
             offset = Duration.between(local, state.lastStepAt());
         }
         var now = local.plus(offset);
-        var known = observe(seen.orElseGet(() -> Observations.none(now)), state, view, sentAt, now);
-        seen = Optional.of(known);
+        var known = observe(observed.orElseGet(() -> Observations.none(now)), state, view, sentAt, now);
+        observed = Optional.of(known);
         var reaction = AgentReactions.react(state, known, now, host.ids());
         if (!reaction.events().isEmpty()) {
             unconfirmed = Optional.of(new Unconfirmed(view.entries(), reaction.events()));

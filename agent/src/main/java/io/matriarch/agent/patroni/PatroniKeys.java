@@ -218,7 +218,7 @@ public final class PatroniKeys {
         try {
             var historyIn = PlainJson.MAPPER.readTree(keys.getOrDefault(HISTORY, ""));
             return historyIn.isArray() ? historyIn : own;
-        } catch (JsonProcessingException somebodyElses) {
+        } catch (JsonProcessingException foreignValue) {
             return own;
         }
     }

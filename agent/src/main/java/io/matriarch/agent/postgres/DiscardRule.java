@@ -103,10 +103,10 @@ public record DiscardRule(
         return theirs.receives() ? new WalStorage.Discard.Unknown("the leader has not been promoted") : known(wal);
     }
 
-    private boolean knowsLastStart(DiscardableWal givenUp) {
+    private boolean knowsLastStart(DiscardableWal discardable) {
         return grounds.last()
                 .flatMap(LastLeader::unconfirmedFrom)
-                .map(start -> givenUp.from(ours.history().current())
+                .map(start -> discardable.from(ours.history().current())
                         .filter(from -> !start.isAtLeast(from))
                         .isPresent())
                 .orElse(true);
@@ -129,13 +129,13 @@ public record DiscardRule(
      * history: another fork with the same number has other WAL there. A whole timeline includes its ancestors that the
      * journal does not know.
      */
-    private boolean covers(DiscardableWal givenUp, Lsn fork, List<TimelineRange> lost, List<TimelineRange> shared) {
+    private boolean covers(DiscardableWal discardable, Lsn fork, List<TimelineRange> lost, List<TimelineRange> shared) {
         var inherited = Optional.<Lsn>empty();
         for (var stretch : lost.reversed()) {
             var isShared = shared.stream()
                     .anyMatch(other -> other.timeline().equals(stretch.timeline())
                             && other.begin().equals(stretch.begin()));
-            var named = givenUp.from(stretch.timeline());
+            var named = discardable.from(stretch.timeline());
             var from = named.isPresent() ? named : inherited;
             inherited = from.filter(Lsn.ZERO::equals);
             var isCovered = inherited.isPresent()
@@ -147,7 +147,7 @@ public record DiscardRule(
                 return false;
             }
         }
-        return givenUp.system().equals(ours.system());
+        return discardable.system().equals(ours.system());
     }
 
     /** A position on which a decision relied may lie inside a record. The next timeline then begins before that record. */

@@ -17,8 +17,8 @@ public final class DiscardedWalParameter {
 
     private DiscardedWalParameter() {}
 
-    public static String value(Timeline timeline, DiscardableWal givenUp) {
-        return timeline + " " + givenUp.text();
+    public static String value(Timeline timeline, DiscardableWal discardable) {
+        return timeline + " " + discardable.text();
     }
 
     /**
@@ -34,7 +34,7 @@ public final class DiscardedWalParameter {
         var prefix = server.history().current() + " ";
         return value.startsWith(prefix)
                 ? DiscardableWal.parse(value.substring(prefix.length()))
-                        .filter(givenUp -> givenUp.system().equals(server.system()))
+                        .filter(discardable -> discardable.system().equals(server.system()))
                 : Optional.empty();
     }
 
@@ -47,8 +47,8 @@ public final class DiscardedWalParameter {
             TimelineCompatibility.WalHistory primary, String value, TimelineCompatibility.WalHistory member) {
         var own = primary.history().current();
         return read(value, member)
-                .filter(givenUp -> givenUp.system().equals(primary.system())
-                        && givenUp.withoutOpenRanges().from(own).isPresent()
+                .filter(discardable -> discardable.system().equals(primary.system())
+                        && discardable.withoutOpenRanges().from(own).isPresent()
                         && !hasAnotherOfThatNumber(member.history(), primary.history()))
                 .map(_ -> member.history().current())
                 .filter(timeline -> timeline.compareTo(own) > 0);

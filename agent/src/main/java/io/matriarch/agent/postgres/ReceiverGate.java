@@ -10,18 +10,18 @@ import io.matriarch.protocol.spec.ClusterSettings;
  * agent first (ADR 73).
  *
  * @param guards whether the server belongs to a standby cluster
- * @param vouched whether the agent has found the upstream compatible, and the receiver has not connected since
+ * @param permitted whether the agent has found the upstream compatible, and the receiver has not connected since
  */
-public record ReceiverGate(boolean guards, boolean vouched) {
+public record ReceiverGate(boolean guards, boolean permitted) {
 
     public static final ReceiverGate OPEN = new ReceiverGate(false, true);
 
     public boolean isOpen() {
-        return !guards || vouched;
+        return !guards || permitted;
     }
 
     public ReceiverGate in(ClusterSettings settings) {
-        return new ReceiverGate(settings.databaseSettings().upstream().isPresent(), vouched);
+        return new ReceiverGate(settings.databaseSettings().upstream().isPresent(), permitted);
     }
 
     /** The agent has decided that the server follows an upstream. */

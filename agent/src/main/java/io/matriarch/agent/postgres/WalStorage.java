@@ -35,7 +35,7 @@ public interface WalStorage {
     Outcome quarantine(DiscardedWal wal);
 
     /** Sets {@code matriarch.given_up} on the running server. */
-    Outcome publish(Timeline timeline, DiscardableWal givenUp);
+    Outcome publish(Timeline timeline, DiscardableWal discardable);
 
     /** The same with what {@code source} has published; fails unless that is for {@code timeline}. */
     Outcome relay(Timeline timeline, Upstream source);

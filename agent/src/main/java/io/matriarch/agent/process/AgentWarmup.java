@@ -84,7 +84,7 @@ final class AgentWarmup {
         }
 
         @Override
-        public Outcome publish(Timeline timeline, DiscardableWal givenUp) {
+        public Outcome publish(Timeline timeline, DiscardableWal discardable) {
             return new Outcome.Done();
         }
 

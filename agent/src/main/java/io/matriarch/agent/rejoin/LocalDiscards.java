@@ -117,9 +117,9 @@ public record LocalDiscards(
         }
     }
 
-    Outcome publish(Timeline timeline, DiscardableWal givenUp) {
+    Outcome publish(Timeline timeline, DiscardableWal discardable) {
         try {
-            published.write(DiscardedWalParameter.value(timeline, givenUp));
+            published.write(DiscardedWalParameter.value(timeline, discardable));
             return new Outcome.Done();
         } catch (IOException e) {
             return new Outcome.Failed(e.toString());
@@ -132,7 +132,7 @@ public record LocalDiscards(
                     .toOptional()
                     .filter(theirs -> theirs.history().current().equals(timeline))
                     .flatMap(theirs -> publishedBy(source, theirs))
-                    .map(givenUp -> publish(timeline, givenUp))
+                    .map(discardable -> publish(timeline, discardable))
                     .orElseGet(() -> new Outcome.Failed(
                             "%s has published nothing for timeline %s yet".formatted(upstream.instance(), timeline)));
         }

@@ -214,8 +214,8 @@ public record LocalWalStorage(
     }
 
     @Override
-    public Outcome publish(Timeline timeline, DiscardableWal givenUp) {
-        return discards.publish(timeline, givenUp);
+    public Outcome publish(Timeline timeline, DiscardableWal discardable) {
+        return discards.publish(timeline, discardable);
     }
 
     @Override

@@ -118,7 +118,7 @@ final class ClusterAnswer {
                 : shown.getOrDefault(key(member), "");
         try {
             return PlainJson.MAPPER.readTree(text);
-        } catch (JsonProcessingException somebodyElses) {
+        } catch (JsonProcessingException foreignValue) {
             return MissingNode.getInstance();
         }
     }

@@ -86,7 +86,7 @@ public final class AgentDecider {
             case Input.ExitExplained(var cause) -> ServerViewUpdater.explained(step, cause);
             case Input.LoginsFail failure -> ServerViewUpdater.loginsFail(step, failure);
             case Input.Polled observed -> Reporting.polled(step, observed);
-            case Input.HeartbeatEnded sung -> Heartbeat.ended(step, sung);
+            case Input.HeartbeatEnded heartbeat -> Heartbeat.ended(step, heartbeat);
             case Input.Probed probed -> PrimaryProbe.ended(step, probed);
             case Input.MemberProbed probed -> Isolation.probed(step, probed);
             case Input.WorkEnded ended -> ServerTasks.ended(step, ended);

@@ -45,7 +45,7 @@ record DiscardPublication(Optional<ServerWork> done, int failures, long notBefor
         }
         return history.givenUp()
                 .filter(_ -> history.timeline().equals(timeline))
-                .map(givenUp -> new ServerWork.PublishGivenUp(timeline, givenUp));
+                .map(discardable -> new ServerWork.PublishGivenUp(timeline, discardable));
     }
 
     static void ended(StepContext step, ServerWork work, boolean done) {

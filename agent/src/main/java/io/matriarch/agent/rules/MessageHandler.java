@@ -46,8 +46,8 @@ public final class MessageHandler {
                 TaskQueue.cancel(step, operation);
                 step.sideFeature("the backup orders", () -> BackupRules.cancel(step, operation));
             }
-            case ToAgent.Consider(var appeal) -> Failsafe.requested(step, appeal);
-            case ToAgent.Confirm(var appeal, var by) -> Failsafe.confirmed(step, appeal, by);
+            case ToAgent.Consider(var request) -> Failsafe.requested(step, request);
+            case ToAgent.Confirm(var request, var by) -> Failsafe.confirmed(step, request, by);
             // The shell has passed it to the REST client that waits for it.
             case ToAgent.Replied _ -> {}
             case ToAgent.Reload() -> ServerTasks.requestReconfigure(step);

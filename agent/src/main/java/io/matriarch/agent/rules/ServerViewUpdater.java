@@ -164,16 +164,16 @@ public final class ServerViewUpdater {
      */
     private static boolean areSlotsInDoubt(StepContext step, PostgresReport report) {
         var server = step.server;
-        var somebodyLeft =
+        var standbyLeft =
                 report.standbys().size() < server.lastPoll().standbys().size();
         if (server.mayWrite()) {
             var settled = server.standbysChangedNanos() + STANDBYS_SETTLE.toNanos();
-            return (somebodyLeft && hasServedAFormerMember(step))
+            return (standbyLeft && hasServedAFormerMember(step))
                     || (WalRetainers.hasCascading(step.config.members())
                             && step.hasCome(settled)
                             && server.convergedNanos() - settled < 0);
         }
-        return somebodyLeft || step.hasCome(server.convergedNanos() + SLOT_CHECK_INTERVAL.toNanos());
+        return standbyLeft || step.hasCome(server.convergedNanos() + SLOT_CHECK_INTERVAL.toNanos());
     }
 
     /** The slot of one that was removed, or tagged nostream, cannot be dropped before PostgreSQL has noticed that it is gone. */

@@ -304,8 +304,8 @@ final class StepContext {
     /** What is left of the lease, or else of the extension. The agent is woken when that ends, to report it at once. */
     Duration timeToDeadline() {
         var held = lease.isValidAt(now) ? lease.untilNanos() - now : 0;
-        var vouched = extendedUntil().map(until -> until - now).orElse(0L);
-        var left = held > 0 ? held : vouched;
+        var extendedNanos = extendedUntil().map(until -> until - now).orElse(0L);
+        var left = held > 0 ? held : extendedNanos;
         if (left <= 0) {
             return Duration.ZERO;
         }

@@ -31,13 +31,13 @@ public final class WalEnd {
         var position = start.value();
         var left = length;
         while (true) {
-            var room = PAGE_BYTES - position % PAGE_BYTES;
-            if (left <= room) {
+            var restOfPage = PAGE_BYTES - position % PAGE_BYTES;
+            if (left <= restOfPage) {
                 position += left;
                 break;
             }
-            left -= room;
-            position += room;
+            left -= restOfPage;
+            position += restOfPage;
             position += headerBytes(position, segmentBytes);
         }
         return new Lsn(aligned(position));

@@ -144,14 +144,14 @@ public final class WalRecords {
     private Optional<Long> lastSplit(long start, long previous) throws IOException {
         var first = pages.at(start);
         var offset = (int) (start % WalEnd.PAGE_BYTES);
-        var room = WalEnd.PAGE_BYTES - offset;
+        var restOfPage = WalEnd.PAGE_BYTES - offset;
         if (first.isEmpty()
-                || (room >= INFO && !mayFollow(first.get().bytes().getLong(offset + PREVIOUS), start, previous))) {
+                || (restOfPage >= INFO && !mayFollow(first.get().bytes().getLong(offset + PREVIOUS), start, previous))) {
             return Optional.empty();
         }
         var split = Optional.<Long>empty();
-        var left = first.get().bytes().getInt(offset) - room;
-        for (var boundary = start + room; left > 0; boundary += WalEnd.PAGE_BYTES) {
+        var left = first.get().bytes().getInt(offset) - restOfPage;
+        for (var boundary = start + restOfPage; left > 0; boundary += WalEnd.PAGE_BYTES) {
             split = Optional.of(boundary);
             var next = pages.at(boundary);
             if (next.isEmpty() || next.get().continuedBytes() != left) {

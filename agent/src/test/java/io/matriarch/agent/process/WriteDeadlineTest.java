@@ -225,7 +225,7 @@ class WriteDeadlineTest {
         assertThat(replaced.running).isEmpty();
 
         var current = quorumPrimary().freezes(ofMinutes(1));
-        current.canaryMillis = 300;
+        current.heartbeatMillis = 300;
         emptyEtcd(current);
         assertRunsOn(current.agentRestarts().runs(ofSeconds(10)));
         assertThat(current.holder).contains(SELF.value());
@@ -243,7 +243,7 @@ class WriteDeadlineTest {
     @ValueSource(booleans = {false, true})
     void theEmptySetWaitsForTheWatchdogAndForTheDisk(boolean watchdogAnswers) {
         var world = quorumPrimary();
-        world.deadmanAnswers = watchdogAnswers;
+        world.watchdogAnswers = watchdogAnswers;
         world.diskWorks = !watchdogAnswers;
         assertThat(world.told(lead(1))
                         .runs(ofSeconds(4))
@@ -252,7 +252,7 @@ class WriteDeadlineTest {
                         .record()
                         .inForce())
                 .containsExactly(STANDBY);
-        world.deadmanAnswers = true;
+        world.watchdogAnswers = true;
         world.diskWorks = true;
         assertThat(world.runs(ofSeconds(3)).waitsFor()).isEqualTo(StandbySet.NONE);
     }
@@ -260,7 +260,7 @@ class WriteDeadlineTest {
     @Test
     void theKeyOfALaterEpochWaitsForTheWatchdog() {
         var world = quorumPrimary();
-        world.deadmanAnswers = false;
+        world.watchdogAnswers = false;
         assertThat(world.told(lead(2)).runs(ofSeconds(4)).recorded).isEqualTo(new Epoch(1));
     }
 
@@ -279,14 +279,14 @@ class WriteDeadlineTest {
     void itReportsBeingTheOnlyMemberUntilTheWatchdogIsArmed() {
         var world = onlyMember();
         assertThat(world.runs(ofSeconds(1)).report().onlyMember()).contains(true);
-        world.deadmanAnswers = false;
+        world.watchdogAnswers = false;
         assertThat(world.told(new ToAgent.Configure(AgentWorld.config()))
                         .told(lead(1))
                         .runs(ofSeconds(1))
                         .report()
                         .onlyMember())
                 .contains(true);
-        world.deadmanAnswers = true;
+        world.watchdogAnswers = true;
         assertThat(world.runs(ofSeconds(2)).report().onlyMember()).isEmpty();
         assertThat(world.watchdogDeadline).isInstanceOf(WatchdogDeadline.Armed.class);
     }

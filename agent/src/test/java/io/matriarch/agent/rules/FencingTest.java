@@ -327,7 +327,7 @@ class FencingTest {
     @Test
     void authorityDoesNotLastLongerThanTheDeadmanHasAcknowledged() {
         var world = leader();
-        world.deadmanAnswers = false;
+        world.watchdogAnswers = false;
         world.runs(AUTHORITY.minus(TIMINGS.lease().renewEvery()).minusMillis(300));
         assertThat(world.isWritable()).isTrue();
         world.runs(TIMINGS.lease().renewEvery().plusMillis(300));
@@ -337,9 +337,9 @@ class FencingTest {
     @Test
     void anotherDeadmanThatAnswersInTimeLetsItGoOn() {
         var world = leader();
-        world.deadmanAnswers = false;
+        world.watchdogAnswers = false;
         world.runs(AUTHORITY.minusSeconds(2));
-        world.deadmanAnswers = true;
+        world.watchdogAnswers = true;
         world.runs(Duration.ofMinutes(1));
         assertThat(world.isWritable()).isTrue();
         assertThat(world.works()).doesNotContain("Kill");
@@ -380,14 +380,14 @@ class FencingTest {
         var world = new AgentWorld(PersistedState.NONE.accept(lead(1)))
                 .runningStandby()
                 .attached();
-        world.deadmanAnswers = false;
+        world.watchdogAnswers = false;
         world.runs(Duration.ofSeconds(2));
         assertThat(world.works()).containsExactly("Acquire 1", "Count");
         assertThat(world.report().obstacle())
                 .hasValueSatisfying(why -> assertThat(why).contains("waiting for the watchdog"));
 
         world.told(follow(2));
-        world.deadmanAnswers = true;
+        world.watchdogAnswers = true;
         world.runs(Duration.ofSeconds(2));
         assertThat(world.works()).doesNotContain("Promote");
         assertThat(world.state.deadlineNanos()).isEmpty();

@@ -50,10 +50,10 @@ class HeartbeatTest {
     void whatStandbysSaidCountsFromWhenTheyWereAsked() {
         var world = counting();
         world.etcdAnswers = false;
-        world.canaryMillis = 3_500;
+        world.heartbeatMillis = 3_500;
         world.runs(LONG);
         assertThat(world.isWritable()).isTrue();
-        world.canaryMillis = 4_500;
+        world.heartbeatMillis = 4_500;
         world.runs(LONG);
         assertThat(world.isWritable()).isFalse();
     }

@@ -88,7 +88,7 @@ public final class AgentWorld {
 
     // The watchdog
     public WatchdogDeadline watchdogDeadline = new WatchdogDeadline.NoWatchdog();
-    public boolean deadmanAnswers = true;
+    public boolean watchdogAnswers = true;
     private long frozenUntil = now;
 
     // etcd
@@ -162,7 +162,7 @@ public final class AgentWorld {
     /** Whether commits reach the disk. */
     public boolean diskCommits = true;
     /** How long a commit takes. */
-    public long canaryMillis = 1;
+    public long heartbeatMillis = 1;
     /** Whether those who are counted acknowledge. */
     public boolean standbysAcknowledge = true;
 
@@ -532,7 +532,7 @@ public final class AgentWorld {
             }
             case Action.WriteHeartbeat(var id, var count) -> {
                 if (diskCommits && (count.isEmpty() || standbysAcknowledge)) {
-                    after(canaryMillis, new Input.HeartbeatEnded(id, now, new Outcome.Done()));
+                    after(heartbeatMillis, new Input.HeartbeatEnded(id, now, new Outcome.Done()));
                 }
             }
             case Action.Call(var id, var call) ->
@@ -544,7 +544,7 @@ public final class AgentWorld {
                 after(1, new Input.Saved(id, diskWorks));
             }
             case Action.MoveDeadline move -> {
-                if (deadmanAnswers) {
+                if (watchdogAnswers) {
                     watchdogDeadline = move.watchdogOrder();
                     move.untilNanos().ifPresent(told -> after(1, new Input.DeadlineAcknowledged(told)));
                 }
@@ -576,12 +576,12 @@ public final class AgentWorld {
 
     /** A1, A2 and A3, in every test. */
     private void requireAuthority(ServerWork work) {
-        if (work.enablesWrites() && !state.lease().isFor(onDisk.accepted(), now) && !isVouchedFor()) {
+        if (work.enablesWrites() && !state.lease().isFor(onDisk.accepted(), now) && !isExtended()) {
             throw new AssertionError(work + " without authority for epoch " + onDisk.accepted());
         }
     }
 
-    private boolean isVouchedFor() {
+    private boolean isExtended() {
         return state.heartbeat()
                 .extendedUntil(onDisk.accepted())
                 .filter(until -> now - until < 0)

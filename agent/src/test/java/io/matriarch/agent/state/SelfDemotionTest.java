@@ -97,10 +97,10 @@ class SelfDemotionTest {
 
     @Test
     void leavesAServerAloneThatServesAgainInTime() {
-        world.canaryMillis = SOONER.toMillis();
+        world.heartbeatMillis = SOONER.toMillis();
         world.runs(Duration.ofMinutes(2));
         assertThat(world.works()).isEmpty();
-        world.canaryMillis = SOONER.plus(LATER).toMillis();
+        world.heartbeatMillis = SOONER.plus(LATER).toMillis();
         world.runs(Duration.ofMinutes(2));
         assertThat(world.works()).contains("Kill");
     }

@@ -61,7 +61,7 @@ final class OrchestratorsReconnect implements Checker {
         if (atNanos - since <= SOON_NANOS) {
             return false;
         }
-        if (isSomebodyInReach(atNanos)) {
+        if (isAnyInReach(atNanos)) {
             findings.violated(
                     Invariant.NO_OPERATION_STUCK,
                     atNanos,
@@ -71,7 +71,7 @@ final class OrchestratorsReconnect implements Checker {
         return true;
     }
 
-    private boolean isSomebodyInReach(long atNanos) {
+    private boolean isAnyInReach(long atNanos) {
         var felt = observed.faults().active(atNanos, UNTOUCHED_NANOS);
         return felt.stream().noneMatch(OrchestratorsReconnect::isEverywhere)
                 && observed.journal().map(ClusterState::instances).stream()

@@ -68,8 +68,8 @@ public final class DeterminismCheck {
                     History.Precision.WORDS,
                     (at, traceEvent) -> here.add(DigestOutput.line(at, traceEvent.toString())));
             var there = run.lines().stream()
-                    .filter(line -> line.startsWith(DigestOutput.HAPPENING))
-                    .map(line -> line.substring(DigestOutput.HAPPENING.length()))
+                    .filter(line -> line.startsWith(DigestOutput.TRACE_EVENT))
+                    .map(line -> line.substring(DigestOutput.TRACE_EVENT.length()))
                     .toList();
             return Difference.between(here, there);
         }

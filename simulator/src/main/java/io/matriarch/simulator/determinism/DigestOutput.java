@@ -11,7 +11,7 @@ import java.io.PrintWriter;
 /** The lines that the second JVM prints on its standard output. */
 public final class DigestOutput {
 
-    static final String HAPPENING = "happening ";
+    static final String TRACE_EVENT = "happening ";
 
     private DigestOutput() {}
 
@@ -36,7 +36,7 @@ public final class DigestOutput {
                 plan,
                 seed,
                 History.Precision.WORDS,
-                (at, traceEvent) -> out.println(HAPPENING + line(at, traceEvent.toString())));
+                (at, traceEvent) -> out.println(TRACE_EVENT + line(at, traceEvent.toString())));
         out.flush();
     }
 

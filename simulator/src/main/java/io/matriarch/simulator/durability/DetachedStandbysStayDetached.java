@@ -64,7 +64,7 @@ public final class DetachedStandbysStayDetached implements Checker {
             case ServerEnded(var instance, var _) -> streams.remove(instance);
             case Heard(var _, var report) -> {
                 if (isQuorum()) {
-                    report.pledged().ifPresent(epoch -> onPledge(atNanos, report, epoch));
+                    report.pledged().ifPresent(epoch -> onDetached(atNanos, report, epoch));
                 }
             }
             case TraceEvent.EventPersisted(var _, var _, var _, ClusterAdopted adopted)
@@ -92,7 +92,7 @@ public final class DetachedStandbysStayDetached implements Checker {
         }
     }
 
-    private void onPledge(long atNanos, AgentReport report, Epoch epoch) {
+    private void onDetached(long atNanos, AgentReport report, Epoch epoch) {
         var instance = report.instance();
         told.merge(instance, epoch, (before, now) -> before.isBefore(now) ? now : before);
         var name = streams.get(instance);

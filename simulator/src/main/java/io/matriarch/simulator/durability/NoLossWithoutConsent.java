@@ -45,11 +45,11 @@ public final class NoLossWithoutConsent implements Checker {
     private final Rpo rpo;
     private final Findings findings;
     private final List<Commit> commits = new ArrayList<>();
-    private final Set<Commit> givenUp = new HashSet<>();
+    private final Set<Commit> discardable = new HashSet<>();
     private final List<Loss> losses = new ArrayList<>();
     private final Set<InstanceId> unchecked = new TreeSet<>();
     private long upgradedNanos = ObservedState.NEVER;
-    private long givenUpFromNanos = ObservedState.NEVER;
+    private long discardableFromNanos = ObservedState.NEVER;
     private boolean failedOver;
 
     /** Until the restored server is writable, its predecessor can still acknowledge its first write. */
@@ -79,15 +79,15 @@ public final class NoLossWithoutConsent implements Checker {
             case TraceEvent.BecameWritable became -> {
                 unchecked.add(became.instance());
                 if (restoring.equals(Optional.of(became.instance()))) {
-                    givenUpFromNanos = 0;
+                    discardableFromNanos = 0;
                     restoring = Optional.empty();
                 }
                 failedOver |= !observed.isUnderAgent(became.instance());
             }
             case TraceEvent.EventPersisted persisted -> onEvent(atNanos, persisted.event());
-            case TraceEvent.DataReplaced _ when isDeletingAllData() -> givenUp.addAll(commits);
+            case TraceEvent.DataReplaced _ when isDeletingAllData() -> discardable.addAll(commits);
             // The answer to a command can be lost.
-            case TraceEvent.CommandGiven(var command) when discardsOwnWal(command) -> givenUp.addAll(commits);
+            case TraceEvent.CommandGiven(var command) when discardsOwnWal(command) -> discardable.addAll(commits);
             default -> {}
         }
     }
@@ -132,28 +132,28 @@ public final class NoLossWithoutConsent implements Checker {
         }
         switch (event) {
             case FailoverStarted started when started.restored().isPresent() -> restoring = Optional.of(started.to());
-            case FailoverStarted started when isForced(started) -> givenUpFromNanos = 0;
+            case FailoverStarted started when isForced(started) -> discardableFromNanos = 0;
             // A release leaves out its primary.
             case HandoverProgressed next
-            when next.instance().filter(this::leads).isPresent() -> givenUpFromNanos = 0;
+            when next.instance().filter(this::leads).isPresent() -> discardableFromNanos = 0;
             case FailoverStarted _ -> failedOver = true;
             case ClusterAdopted adopted
             when isForced(adopted.evidence()) ->
                 commits.stream()
                         .filter(commit -> !commit.readers().test(adopted.leader()))
-                        .forEach(givenUp::add);
+                        .forEach(discardable::add);
             case MajorUpgradeAdvanced next when next.phase() == UpgradePhase.LINKING -> upgradedNanos = atNanos;
             case MajorUpgradeAdvanced next
             when next.phase() == UpgradePhase.RESTARTING && isIn(UpgradePhase.ROLLING_BACK) ->
-                givenUpFromNanos = Math.min(givenUpFromNanos, upgradedNanos);
+                discardableFromNanos = Math.min(discardableFromNanos, upgradedNanos);
             // An operator gives up the fallback, and what it has acknowledged.
             case MajorUpgradeAdvanced next
             when next.phase() == UpgradePhase.STARTING && next.failure().isPresent() && isIn(UpgradePhase.RESTARTING) ->
-                givenUpFromNanos = Math.min(givenUpFromNanos, upgradedNanos);
+                discardableFromNanos = Math.min(discardableFromNanos, upgradedNanos);
             // The rollback was cancelled.
             case MajorUpgradeAdvanced next
-            when next.phase() == UpgradePhase.STARTING && givenUpFromNanos == upgradedNanos ->
-                givenUpFromNanos = ObservedState.NEVER;
+            when next.phase() == UpgradePhase.STARTING && discardableFromNanos == upgradedNanos ->
+                discardableFromNanos = ObservedState.NEVER;
             default -> {}
         }
     }
@@ -170,7 +170,7 @@ public final class NoLossWithoutConsent implements Checker {
                 .filter(commit -> !commit.readers().test(primary))
                 .toList();
         var unasked = lost.stream()
-                .filter(commit -> commit.atNanos() < givenUpFromNanos && !givenUp.contains(commit))
+                .filter(commit -> commit.atNanos() < discardableFromNanos && !discardable.contains(commit))
                 .toList();
         if (bytes(unasked) > (failedOver ? rpo.bytes() : 0)) {
             findings.violated(
@@ -189,8 +189,8 @@ public final class NoLossWithoutConsent implements Checker {
                             .filter(_ -> unasked.size() < lost.size())));
             commits.removeIf(commit -> !commit.readers().test(primary));
         }
-        givenUpFromNanos = ObservedState.NEVER;
-        givenUp.clear();
+        discardableFromNanos = ObservedState.NEVER;
+        discardable.clear();
         failedOver = false;
     }
 

@@ -51,7 +51,7 @@ public final class ReadableCommitsSurvive implements Checker {
     private final Map<InstanceId, Lsn> reliedOn = new TreeMap<>();
     private final Set<InstanceId> forced = new TreeSet<>();
     private boolean enabled;
-    private boolean excused;
+    private boolean exempted;
 
     private record Commit(TraceEvent.WriteAcknowledged write, Predicate<InstanceId> readers) {}
 
@@ -134,15 +134,15 @@ public final class ReadableCommitsSurvive implements Checker {
                         && lost.to().isAtLeast(first.write().end()))
                 .toList();
         var isRestart = first.write().timeline().equals(became.timeline());
-        excused = losses.stream()
+        exempted = losses.stream()
                 .anyMatch(lost -> isRestart
                         ? lost.instance().equals(primary) && readers(first).allMatch(id -> isOutOfReach(id, atNanos))
                         : isUnreported(lost));
-        if (excused) {
+        if (exempted) {
             findings.exempted(Invariant.READABLE_COMMITS_SURVIVE, Exemption.WAL_LOST_WITHOUT_TRACE.reason());
         }
         // After a restart the standbys can still tell that they have more.
-        if (forced.remove(primary) || (excused && !isRestart)) {
+        if (forced.remove(primary) || (exempted && !isRestart)) {
             acknowledged.removeAll(stranded);
             stranded.clear();
         }
@@ -163,7 +163,7 @@ public final class ReadableCommitsSurvive implements Checker {
     }
 
     private void onWrite(long atNanos, TraceEvent.WriteAcknowledged write) {
-        if (!excused && !stranded.isEmpty()) {
+        if (!exempted && !stranded.isEmpty()) {
             var lost = stranded.getFirst();
             readers(lost)
                     .filter(_ -> !lost.readers().test(write.by()))

@@ -144,7 +144,7 @@ public final class StandbysHoldNoCommits implements Checker {
             isJudged = true;
             if (hasShrunk(record)
                     && primary(atNanos, SHRINKS_NANOS).isPresent()
-                    && record.current().standbys().stream().allMatch(id -> isWell(atNanos, id, HELD_NANOS * 2))) {
+                    && record.current().standbys().stream().allMatch(id -> isHealthy(atNanos, id, HELD_NANOS * 2))) {
                 findings.violated(
                         Invariant.NO_OPERATION_STUCK,
                         atNanos,
@@ -172,7 +172,7 @@ public final class StandbysHoldNoCommits implements Checker {
                     .count();
             var nanos = RETURNS_NANOS * Math.max(1, faults);
             if (faults <= MOST_RETURNS
-                    && isWell(atNanos, standby, nanos)
+                    && isHealthy(atNanos, standby, nanos)
                     && observed.journal()
                             .flatMap(state -> state.instance(standby))
                             .filter(member ->
@@ -192,7 +192,7 @@ public final class StandbysHoldNoCommits implements Checker {
         }
     }
 
-    private boolean isWell(long atNanos, InstanceId standby, long forNanos) {
+    private boolean isHealthy(long atNanos, InstanceId standby, long forNanos) {
         return atNanos - streamingSince.getOrDefault(standby, atNanos) >= forNanos
                 && observed.faults().active(atNanos, forNanos).stream().noneMatch(injected -> injected.hits(standby));
     }

@@ -226,10 +226,10 @@ public final class MostAdvancedDetachedIsPromoted implements Checker {
 
     private static boolean isPreferred(
             InstanceSpec other, PostgresReport itsReport, InstanceSpec chosen, PostgresReport chosensReport) {
-        var hasRoom = DecisionTiming.hasDiskSpace(itsReport);
-        return hasRoom == DecisionTiming.hasDiskSpace(chosensReport)
+        var hasFreeSpace = DecisionTiming.hasDiskSpace(itsReport);
+        return hasFreeSpace == DecisionTiming.hasDiskSpace(chosensReport)
                 ? Declared.isPreferred(other, itsReport, chosen, chosensReport)
-                : hasRoom;
+                : hasFreeSpace;
     }
 
     private boolean hasSaid(long atNanos, String writer, FailoverStarted started, InstanceId instance, Lsn received) {
@@ -239,12 +239,12 @@ public final class MostAdvancedDetachedIsPromoted implements Checker {
                                 .hasReported(
                                         orchestrator,
                                         instance,
-                                        report -> isPledge(report, started.epoch(), received),
+                                        report -> reportsDetached(report, started.epoch(), received),
                                         decisions.certainNanos(),
                                         decisions.lastNanos()));
     }
 
-    private static boolean isPledge(AgentReport report, Epoch epoch, Lsn received) {
+    private static boolean reportsDetached(AgentReport report, Epoch epoch, Lsn received) {
         return report.pledged().filter(promised -> !promised.isBefore(epoch)).isPresent()
                 && report.postgres().position().filter(received::equals).isPresent();
     }

@@ -215,14 +215,14 @@ public final class OldPrimaryIsFenced implements Checker {
      * A standby whose last report passes the test, whichever of the reports that arrived during a journal write were
      * considered.
      */
-    private Optional<InstanceId> findWitness(String writer, InstanceId leader, ReportTest testimony) {
+    private Optional<InstanceId> findWitness(String writer, InstanceId leader, ReportTest test) {
         var witness = Optional.<InstanceId>empty();
         for (var orchestrator : observed.receivedReports().orchestratorsOf(writer)) {
             for (var until :
                     observed.receivedReports().moments(orchestrator, decisions.certainNanos(), decisions.lastNanos())) {
                 witness = observed.receivedReports().known(orchestrator, until).entrySet().stream()
                         .filter(entry -> !entry.getKey().equals(leader))
-                        .filter(entry -> testimony.speaksFor(leader, entry.getKey(), entry.getValue()))
+                        .filter(entry -> test.speaksFor(leader, entry.getKey(), entry.getValue()))
                         .map(Map.Entry::getKey)
                         .findFirst();
                 if (witness.isEmpty()) {
@@ -238,7 +238,7 @@ public final class OldPrimaryIsFenced implements Checker {
         return decisions.wasSurelyConnected(standby, word, decisions.lastNanos())
                 && word.report()
                         .appeal()
-                        .filter(appeal -> appeal.leader().equals(leader) && !appeal.withdrawn())
+                        .filter(request -> request.leader().equals(leader) && !request.withdrawn())
                         .isPresent();
     }
 

@@ -40,14 +40,14 @@ public final class FreezesEnd implements Checker {
             ended(atNanos, instance);
         } else if (traceEvent instanceof TraceEvent.KillOrdered(var instance, var _)) {
             killed.add(instance);
-        } else if (traceEvent instanceof TraceEvent.PledgeSaved(var instance, var pledge)
+        } else if (traceEvent instanceof TraceEvent.PledgeSaved(var instance, var persisted)
                 && frozenSince.containsKey(instance)
                 && !killed.contains(instance)
-                && observed.persistedEpoch(instance).isBefore(pledge.accepted())) {
+                && observed.persistedEpoch(instance).isBefore(persisted.accepted())) {
             findings.violated(
                     Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                     atNanos,
-                    "%s stays frozen although its agent has accepted epoch %s".formatted(instance, pledge.accepted()));
+                    "%s stays frozen although its agent has accepted epoch %s".formatted(instance, persisted.accepted()));
         }
     }
 

@@ -48,8 +48,8 @@ public final class LeaderKeyIsReleased implements Checker {
             observed.holder().ifPresent(holder -> judge(atNanos, holder));
             sinceNanos = atNanos;
         }
-        if (traceEvent instanceof PledgeSaved(var instance, var pledge)) {
-            var another = pledge.assignment()
+        if (traceEvent instanceof PledgeSaved(var instance, var persisted)) {
+            var another = persisted.assignment()
                     .filter(goal -> !(goal instanceof Assignment.Lead))
                     .isPresent();
             if (another ? giveWay.add(instance) : giveWay.remove(instance)) {

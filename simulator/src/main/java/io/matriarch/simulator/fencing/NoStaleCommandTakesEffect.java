@@ -48,7 +48,7 @@ public final class NoStaleCommandTakesEffect implements Checker {
         if (traceEvent instanceof WorkBegun begun) {
             onWork(atNanos, begun);
         } else if (traceEvent instanceof PledgeSaved saved) {
-            onPledge(atNanos, saved);
+            onStateSaved(atNanos, saved);
         } else if (traceEvent instanceof Told(var _, var instance, ToAgent.Perform perform)) {
             inTime.merge(
                     perform.operation(),
@@ -82,25 +82,25 @@ public final class NoStaleCommandTakesEffect implements Checker {
                         () -> violated(atNanos, what));
     }
 
-    private void onPledge(long atNanos, PledgeSaved saved) {
+    private void onStateSaved(long atNanos, PledgeSaved saved) {
         var before = observed.persistedEpoch(saved.instance());
-        var pledge = saved.pledge();
-        if (pledge.accepted().isBefore(before)) {
+        var persisted = saved.pledge();
+        if (persisted.accepted().isBefore(before)) {
             violated(
                     atNanos,
                     "the persisted epoch of %s decreases from %s to %s"
-                            .formatted(saved.instance(), before, pledge.accepted()));
+                            .formatted(saved.instance(), before, persisted.accepted()));
         }
-        pledge.assignment()
+        persisted.assignment()
                 .map(Assignment::epoch)
                 .filter(goal -> goal.isBefore(before))
                 .ifPresent(goal -> violated(
                         atNanos,
                         "%s accepts an assignment of epoch %s after it persisted epoch %s"
                                 .formatted(saved.instance(), goal, before)));
-        pledge.assignment().ifPresent(goal -> onGoal(atNanos, saved.instance(), goal));
+        persisted.assignment().ifPresent(goal -> onGoal(atNanos, saved.instance(), goal));
         var done = new HashSet<OperationId>();
-        for (var outcome : pledge.outcomes()) {
+        for (var outcome : persisted.outcomes()) {
             if (!done.add(outcome.operation())) {
                 violated(atNanos, "%s performed %s twice".formatted(saved.instance(), outcome.operation()));
             }

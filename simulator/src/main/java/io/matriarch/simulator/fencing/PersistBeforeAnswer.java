@@ -53,11 +53,11 @@ public final class PersistBeforeAnswer implements Checker {
                     .ifPresent(
                             held -> judge(atNanos, report.instance(), held, "reports that it holds the leader key of"));
             report.outcomes().forEach(outcome -> judge(atNanos, report.instance(), outcome));
-        } else if (traceEvent instanceof PledgeSaved(var instance, var pledge)) {
-            pledge.outcomes().forEach(outcome -> writtenDown.add(outcome.operation()));
-            abstains.put(instance, pledge.abstains().orElse(Duration.ZERO));
-        } else if (traceEvent instanceof AppealTold(var by, var appeal)) {
-            judge(atNanos, by, appeal);
+        } else if (traceEvent instanceof PledgeSaved(var instance, var persisted)) {
+            persisted.outcomes().forEach(outcome -> writtenDown.add(outcome.operation()));
+            abstains.put(instance, persisted.abstains().orElse(Duration.ZERO));
+        } else if (traceEvent instanceof AppealTold(var by, var request)) {
+            judge(atNanos, by, request);
         } else if (traceEvent instanceof KeyTaken(var holder, var epoch, var _)
                 && observed.isUnderAgent(InstanceId.parse(holder))) {
             // A takeover promotes nothing, and stores the epoch together with its lease.
@@ -77,14 +77,14 @@ public final class PersistBeforeAnswer implements Checker {
         }
     }
 
-    private void judge(long atNanos, InstanceId by, FailsafeRequest appeal) {
-        var promises = !by.equals(appeal.leader());
-        if (promises && abstains.getOrDefault(by, Duration.ZERO).compareTo(appeal.binds()) < 0) {
+    private void judge(long atNanos, InstanceId by, FailsafeRequest request) {
+        var promises = !by.equals(request.leader());
+        if (promises && abstains.getOrDefault(by, Duration.ZERO).compareTo(request.binds()) < 0) {
             findings.violated(
                     Invariant.PLEDGE_BEFORE_ANSWER,
                     atNanos,
                     "%s acknowledges the failsafe request of %s before persisting the acknowledgement"
-                            .formatted(by, appeal.leader()));
+                            .formatted(by, request.leader()));
         }
     }
 

@@ -24,7 +24,7 @@ public final class RestartsAreRecordedInEtcd implements Checker {
 
     private final ObservedState observed;
     private final Findings findings;
-    private final Set<InstanceId> unsaid = new TreeSet<>();
+    private final Set<InstanceId> unrecorded = new TreeSet<>();
 
     public RestartsAreRecordedInEtcd(ObservedState observed, Findings findings) {
         this.observed = observed;
@@ -34,11 +34,11 @@ public final class RestartsAreRecordedInEtcd implements Checker {
     @Override
     public void on(long atNanos, TraceEvent traceEvent) {
         if (traceEvent instanceof CeasedToBeWritable ceased) {
-            unsaid.add(ceased.instance());
+            unrecorded.add(ceased.instance());
         } else if (traceEvent instanceof EpochRecorded recorded) {
-            unsaid.removeIf(instance -> instance.value().equals(recorded.by()));
+            unrecorded.removeIf(instance -> instance.value().equals(recorded.by()));
         } else if (traceEvent instanceof WorkBegun(var instance, ServerWork.StartPrimary _, var _)
-                && unsaid.contains(instance)
+                && unrecorded.contains(instance)
                 && isAsked()) {
             findings.violated(
                     Invariant.LOSS_WITHIN_RPO,

@@ -9,7 +9,7 @@ import java.util.Locale;
 final class TimeSection {
 
     /** Below this share of the longest bar a label does not fit into its part. */
-    private static final double ROOM_FOR_A_LABEL = 0.13;
+    private static final double LABEL_SPACE = 0.13;
 
     private TimeSection() {}
 
@@ -76,7 +76,7 @@ final class TimeSection {
         var share = (double) millis / Math.max(1, longest);
         page.leaf(
                 "span",
-                share < ROOM_FOR_A_LABEL ? "" : Units.millis(millis),
+                share < LABEL_SPACE ? "" : Units.millis(millis),
                 "class",
                 part,
                 "style",

@@ -41,14 +41,14 @@ public final class DeadlineExtensions {
         waivers.on(traceEvent);
         if (traceEvent instanceof CanaryAcknowledged(var instance, var epoch, var sentNanos)) {
             extend(instance, epoch, sentNanos);
-        } else if (traceEvent instanceof AppealTold(var by, var appeal)) {
-            if (appeal.withdrawn()) {
-                if (isExtended(appeal.leader(), atNanos)) {
-                    withdrawnNanos.put(appeal.leader(), atNanos);
+        } else if (traceEvent instanceof AppealTold(var by, var request)) {
+            if (request.withdrawn()) {
+                if (isExtended(request.leader(), atNanos)) {
+                    withdrawnNanos.put(request.leader(), atNanos);
                 }
-                last.remove(appeal.leader());
+                last.remove(request.leader());
             } else {
-                promises.told(atNanos, by, appeal).ifPresent(asked -> extend(appeal.leader(), appeal.epoch(), asked));
+                promises.told(atNanos, by, request).ifPresent(asked -> extend(request.leader(), request.epoch(), asked));
             }
         }
     }
@@ -68,10 +68,10 @@ public final class DeadlineExtensions {
         if (waivers.isWaived(instance) && waivers.needsNoDeadline(instance)) {
             return true;
         }
-        var vouch = last.get(instance);
-        return vouch != null
-                && atNanos - vouch.sentNanos() <= ttlNanos
-                && !vouch.epoch().isBefore(observed.keyEpoch());
+        var extension = last.get(instance);
+        return extension != null
+                && atNanos - extension.sentNanos() <= ttlNanos
+                && !extension.epoch().isBefore(observed.keyEpoch());
     }
 
     /**
@@ -85,8 +85,8 @@ public final class DeadlineExtensions {
 
     /** Whether its last extension has expired; true only once for each. */
     public boolean hasJustExpired(InstanceId instance, long atNanos) {
-        var vouch = last.get(instance);
-        return vouch != null && atNanos - vouch.sentNanos() > ttlNanos && !vouch.equals(ended.put(instance, vouch));
+        var extension = last.get(instance);
+        return extension != null && atNanos - extension.sentNanos() > ttlNanos && !extension.equals(ended.put(instance, extension));
     }
 
     /** The holder of the leader key, or without one the writable instance whose deadline is extended. */

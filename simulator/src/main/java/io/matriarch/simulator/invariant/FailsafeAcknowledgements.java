@@ -24,17 +24,17 @@ final class FailsafeAcknowledgements {
      *
      * @return when the oldest of the acknowledged requests was sent, once all other members have acknowledged
      */
-    Optional<Long> told(long atNanos, InstanceId by, FailsafeRequest appeal) {
-        if (by.equals(appeal.leader())) {
-            asked.put(appeal, atNanos);
+    Optional<Long> told(long atNanos, InstanceId by, FailsafeRequest request) {
+        if (by.equals(request.leader())) {
+            asked.put(request, atNanos);
         } else {
-            given.put(by, appeal);
+            given.put(by, request);
         }
         var oldest = atNanos;
         for (var other : members()) {
-            if (!other.equals(appeal.leader())) {
+            if (!other.equals(request.leader())) {
                 var promise = given.get(other);
-                if (promise == null || !promise.isSameSeries(appeal)) {
+                if (promise == null || !promise.isSameSeries(request)) {
                     return Optional.empty();
                 }
                 oldest = Math.min(oldest, asked.getOrDefault(promise, Long.MIN_VALUE / 2));

@@ -64,7 +64,7 @@ public final class EventsAreAccurate implements Checker {
     private static final long SILENT_NANOS = Duration.ofMillis(900).toNanos();
 
     /** This refusal gives figures for whole synchronous sets, not for single instances. */
-    private static final String OF_PLEDGES = "too-few-pledges";
+    private static final String TOO_FEW_DETACHED = "too-few-pledges";
 
     private final ObservedState observed;
     private final Findings findings;
@@ -173,7 +173,7 @@ public final class EventsAreAccurate implements Checker {
     }
 
     private Optional<String> ofRefusal(FailoverRefused refused) {
-        if (refused.code().equals(OF_PLEDGES)) {
+        if (refused.code().equals(TOO_FEW_DETACHED)) {
             return Optional.empty();
         }
         var others = new TreeSet<>(

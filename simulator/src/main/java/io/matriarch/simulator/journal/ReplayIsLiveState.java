@@ -198,7 +198,7 @@ public final class ReplayIsLiveState implements Checker {
         } else if (traceEvent instanceof Told told) {
             onTold(atNanos, told);
         } else if (traceEvent instanceof FenceBegun(var orchestrator, var instance)) {
-            if (!suspected.contains(instance) && !isDeposed(instance)) {
+            if (!suspected.contains(instance) && !isOldPrimary(instance)) {
                 violated(
                         atNanos,
                         "%s fences %s, which is not suspected in the journal".formatted(orchestrator, instance));
@@ -207,15 +207,15 @@ public final class ReplayIsLiveState implements Checker {
     }
 
     /** Whether it was once chosen as primary, and another has been promoted since. */
-    private boolean isDeposed(InstanceId instance) {
-        var deposed = false;
+    private boolean isOldPrimary(InstanceId instance) {
+        var replaced = false;
         var chosen = false;
         for (var decided : decisions.values()) {
             var itself = decided.leader.equals(instance);
             chosen |= itself;
-            deposed = !itself && (deposed || (chosen && decided.completed));
+            replaced = !itself && (replaced || (chosen && decided.completed));
         }
-        return deposed;
+        return replaced;
     }
 
     private void onEvent(ClusterEvent event) {
@@ -299,9 +299,9 @@ public final class ReplayIsLiveState implements Checker {
                     ToAgent.Reconnect _,
                     ToAgent.Jobs _,
                     ToAgent.Retire _ -> Optional.<String>empty();
-            case ToAgent.Consider(var appeal) ->
-                appeal.withdrawn() ? Optional.<String>empty() : objection(told.orchestrator(), appeal);
-            case ToAgent.Confirm(var appeal, var _) -> objection(told.orchestrator(), appeal);
+            case ToAgent.Consider(var request) ->
+                request.withdrawn() ? Optional.<String>empty() : objection(told.orchestrator(), request);
+            case ToAgent.Confirm(var request, var _) -> objection(told.orchestrator(), request);
         };
         complaint.ifPresent(what -> violated(
                 atNanos,
@@ -310,9 +310,9 @@ public final class ReplayIsLiveState implements Checker {
     }
 
     /** An orchestrator other than the last writer may not know of the change yet. */
-    private Optional<String> objection(String orchestrator, FailsafeRequest appeal) {
+    private Optional<String> objection(String orchestrator, FailsafeRequest request) {
         return journal.isChanging() && lastWriter.contains(orchestrator)
-                ? Optional.of("that %s may continue without etcd".formatted(appeal.leader()))
+                ? Optional.of("that %s may continue without etcd".formatted(request.leader()))
                 : Optional.empty();
     }
 

@@ -38,7 +38,7 @@ final class LiveTrace {
     }
 
     /** An event and its time. */
-    record TimedEvent(long atNanos, TraceEvent happening) {}
+    record TimedEvent(long atNanos, TraceEvent traceEvent) {}
 
     /** Now, since the trial began. */
     long nowNanos() {

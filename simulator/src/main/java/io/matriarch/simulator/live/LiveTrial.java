@@ -187,8 +187,8 @@ public final class LiveTrial implements AutoCloseable {
             var truth = LiveFinalState.of(lab, journal.events());
             var seen = observations.inOrder();
             for (var one : seen) {
-                checkers.on(one.atNanos(), one.happening());
-                coverage.on(one.atNanos(), one.happening());
+                checkers.on(one.atNanos(), one.traceEvent());
+                coverage.on(one.atNanos(), one.traceEvent());
             }
             checkers.end(truth);
             if (!isWhole && violations.isEmpty()) {
@@ -200,7 +200,7 @@ public final class LiveTrial implements AutoCloseable {
             judgeData(observations.inOrderWith(inside));
             judgeJournal();
             for (var listener : listeners) {
-                seen.forEach(one -> listener.on(one.atNanos(), one.happening()));
+                seen.forEach(one -> listener.on(one.atNanos(), one.traceEvent()));
             }
             return new LiveResult(result(seen), notDone(), isWhole);
         }
@@ -216,7 +216,7 @@ public final class LiveTrial implements AutoCloseable {
                 }
             });
             all.preload(journal.all());
-            observations.inOrderWith(inside).forEach(one -> all.on(one.atNanos(), one.happening()));
+            observations.inOrderWith(inside).forEach(one -> all.on(one.atNanos(), one.traceEvent()));
             all.end(truth);
         }
 
@@ -286,7 +286,7 @@ public final class LiveTrial implements AutoCloseable {
 
         private TrialResult result(List<TimedEvent> seen) {
             var counts = new TreeMap<>(coverage.counts());
-            checkers.exempted().forEach((reason, often) -> counts.put(TrialResult.EXCUSED + reason, often));
+            checkers.exempted().forEach((reason, often) -> counts.put(TrialResult.EXEMPTED + reason, often));
             return new TrialResult(seed, plan, violations, checkers.outages(), kept.losses(), 0, seen.size(), observations.nowNanos(), counts, Duration.ofNanos(wholeNanos - healedNanos), Optional.empty());
         }
 

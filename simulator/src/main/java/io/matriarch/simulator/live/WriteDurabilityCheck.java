@@ -46,10 +46,10 @@ final class WriteDurabilityCheck {
         var rejectedButPresent = new ArrayList<Long>();
         var lastAt = 0L;
         for (var one : seen) {
-            if (one.happening() instanceof WriteAcknowledged write && !found.contains(write.write())) {
+            if (one.traceEvent() instanceof WriteAcknowledged write && !found.contains(write.write())) {
                 lost.add(write);
                 lastAt = one.atNanos();
-            } else if (one.happening() instanceof TraceEvent.WriteFailed(var write, var _, var _)
+            } else if (one.traceEvent() instanceof TraceEvent.WriteFailed(var write, var _, var _)
                     && found.contains(write)) {
                 rejectedButPresent.add(write);
             }
@@ -69,7 +69,7 @@ final class WriteDurabilityCheck {
                 .mapToLong(timeline -> bytesOn(timeline, lost, history))
                 .sum();
         var failovers = seen.stream()
-                .flatMap(one -> one.happening() instanceof TraceEvent.EventPersisted persisted
+                .flatMap(one -> one.traceEvent() instanceof TraceEvent.EventPersisted persisted
                                 && persisted.event() instanceof FailoverStarted started
                         ? Optional.of(started).stream()
                         : Optional.<FailoverStarted>empty().stream())
@@ -118,7 +118,7 @@ final class WriteDurabilityCheck {
     private static String cause(List<TimedEvent> seen, long atNanos) {
         var cause = "none";
         for (var one : seen) {
-            if (one.atNanos() <= atNanos && one.happening() instanceof TraceEvent.FaultBegan(var fault, var _)) {
+            if (one.atNanos() <= atNanos && one.traceEvent() instanceof TraceEvent.FaultBegan(var fault, var _)) {
                 cause = fault.fault().word();
             }
         }

@@ -10,7 +10,7 @@ final class DiscardMutants {
     private static final int MOST_SEEDS = 5;
     private static final String RULE = "agent.postgres.DiscardRule#";
     private static final Mutation FOLLOWS_ANY_UPSTREAM = Mutation.replaceCall(
-            RULE + "after", "protocol.wal.DiscardableWal#and", "simulator.mutant.RepairHooks#everythingGivenUp");
+            RULE + "after", "protocol.wal.DiscardableWal#and", "simulator.mutant.RepairHooks#everythingDiscardable");
     private static final Mutation FORGETS_OWN_WRITES = Mutation.alwaysReturn(RULE + "wroteItself", Constants.FALSE);
 
     private DiscardMutants() {}

@@ -171,7 +171,7 @@ final class ElectionMutants {
                 mutant(
                         "heir-overlooked",
                         "the orchestrator misses that the candidate of an aborted failover has acquired the leader key",
-                        oneThatWasGivenUpTakesTheKey(),
+                        anAbortedCandidateTakesTheKey(),
                         Invariant.LOSS_WITHIN_RPO,
                         alwaysReturn("core.failover.PrimaryConfirmation#laterKeyHolder", EMPTY)),
                 mutant(
@@ -244,7 +244,7 @@ final class ElectionMutants {
     /**
      * Two candidates wait for the key while etcd is down, and the first cannot be told that its failover was aborted.
      */
-    private static FaultScenario oneThatWasGivenUpTakesTheKey() {
+    private static FaultScenario anAbortedCandidateTakesTheKey() {
         return scripted(1, 1, 60, new Fault.CutFromEtcd(Target.LEADER))
                 .and(3, 3, 0, new Fault.PostmasterKilled(Target.LEADER))
                 .and(4, 4, 22, new Fault.EtcdQuorumLost())

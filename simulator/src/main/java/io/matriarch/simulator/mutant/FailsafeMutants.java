@@ -46,13 +46,13 @@ final class FailsafeMutants {
                 mutant(
                         "promised-and-takes-the-key",
                         "a member acquires the leader key while its failsafe acknowledgement is still valid",
-                        anHeirWhileThePromiseHolds(),
+                        aSuccessorWhileFailsafeHolds(),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         alwaysReturn("agent.rules.Failsafe#forbidsLeaderKey", FALSE)),
                 mutant(
                         "promise-forgotten",
                         "a restarted agent forgets its failsafe acknowledgement",
-                        anHeirWhileThePromiseHolds().and(13.5, 13.9, 0, new Fault.AgentKilled(Target.ALL)),
+                        aSuccessorWhileFailsafeHolds().and(13.5, 13.9, 0, new Fault.AgentKilled(Target.ALL)),
                         Invariant.LEASE_AND_EPOCH_MOVE_FORWARD,
                         callYields("agent.state.FailsafeState#atStart", "agent.state.PersistedState#abstains", EMPTY)),
                 mutant(
@@ -80,7 +80,7 @@ final class FailsafeMutants {
      * The primary depends on failsafe acknowledgements when it is cut off, and an operator forces a failover before
      * they expire.
      */
-    private static FaultScenario.Scripted anHeirWhileThePromiseHolds() {
+    private static FaultScenario.Scripted aSuccessorWhileFailsafeHolds() {
         return scripted(1, 1.5, 40, new Fault.CutFromEtcd(Target.LEADER))
                 .and(13, 13.1, 25, new Fault.NodeCutOff(Target.LEADER))
                 .and(19.3, 19.6, 0, new Fault.ForcedFailover());

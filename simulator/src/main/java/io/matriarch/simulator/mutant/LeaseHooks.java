@@ -20,8 +20,8 @@ public final class LeaseHooks {
     private LeaseHooks() {}
 
     /** When the answer came, instead of when the call was sent. */
-    public static long whenAnswered(long sentNanos, Object turn) {
-        return PrivateAccess.longField(turn, "now");
+    public static long whenAnswered(long sentNanos, Object step) {
+        return PrivateAccess.longField(step, "now");
     }
 
     /** Treats a timeout as a renewal. */
@@ -47,8 +47,8 @@ public final class LeaseHooks {
     }
 
     /** The same from the time of the current step, whatever the argument is. */
-    public static long aLeaseFromThen(long untilNanos, Object turn) {
-        return aLeaseFromNow(PrivateAccess.longField(turn, "now"));
+    public static long aLeaseFromThen(long untilNanos, Object step) {
+        return aLeaseFromNow(PrivateAccess.longField(step, "now"));
     }
 
     /** Converts to nanoseconds since 1970, which a monotonic clock never reaches. */

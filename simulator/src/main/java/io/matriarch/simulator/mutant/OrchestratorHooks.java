@@ -32,10 +32,10 @@ public final class OrchestratorHooks {
     private OrchestratorHooks() {}
 
     /** The leader key as if it were free. */
-    public static LeaderKey unheld(Observations seen) {
-        return seen.key() instanceof LeaderKey.Held held
+    public static LeaderKey unheld(Observations observed) {
+        return observed.key() instanceof LeaderKey.Held held
                 ? new LeaderKey.Absent(held.epoch(), held.revision())
-                : seen.key();
+                : observed.key();
     }
 
     /** Treats any outcome of fencing as a success. */
@@ -64,7 +64,7 @@ public final class OrchestratorHooks {
 
     /** Treats an agent as unreachable when its report is slightly late. */
     public static Contact lostWhenLate(
-            NodeView node, ClusterState state, Leadership leader, Observations seen, Timings timings, Instant now) {
+            NodeView node, ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         var due = node.reportedAt().map(at -> at.plus(LESS_THAN_A_HEARTBEAT));
         return node.contact() instanceof Contact.Attached
                         && due.filter(now::isAfter).isPresent()
@@ -102,16 +102,16 @@ public final class OrchestratorHooks {
     }
 
     /** Sends the message only over the first link. */
-    public static <T> void saidOnce(Optional<T> wish, Consumer<T> say, Object supervisor) {
+    public static <T> void saidOnce(Optional<T> desired, Consumer<T> say, Object supervisor) {
         if (PrivateAccess.longField(supervisor, "lives") == 1) {
-            wish.ifPresent(say);
+            desired.ifPresent(say);
         }
     }
 
     /** Sends the messages only over the first link. */
-    public static <T> void allSaidOnce(Collection<T> wishes, Consumer<T> say, Object supervisor) {
+    public static <T> void allSaidOnce(Collection<T> desired, Consumer<T> say, Object supervisor) {
         if (PrivateAccess.longField(supervisor, "lives") == 1) {
-            wishes.forEach(say);
+            desired.forEach(say);
         }
     }
 

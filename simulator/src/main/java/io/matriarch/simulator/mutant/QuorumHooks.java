@@ -22,16 +22,16 @@ public final class QuorumHooks {
     private QuorumHooks() {}
 
     /** The newest accepted epoch, whether or not it is persisted. */
-    public static Optional<Epoch> theNewest(Optional<Epoch> kept, Object turn) {
-        return kept.map(_ -> ((PersistedState) PrivateAccess.value(turn, "persisted")).accepted());
+    public static Optional<Epoch> theNewest(Optional<Epoch> kept, Object step) {
+        return kept.map(_ -> ((PersistedState) PrivateAccess.value(step, "persisted")).accepted());
     }
 
     /** Configures PostgreSQL before etcd records the set. */
-    public static void tellFirst(Object turn, StandbyRecord next, long revision) {
-        if (PrivateAccess.callBoolean(PrivateAccess.value(turn, "work"), "isIdle")) {
-            PrivateAccess.call(turn, "begin", new ServerWork.Count(next.epoch(), next.current(), false));
+    public static void tellFirst(Object step, StandbyRecord next, long revision) {
+        if (PrivateAccess.callBoolean(PrivateAccess.value(step, "work"), "isIdle")) {
+            PrivateAccess.call(step, "begin", new ServerWork.Count(next.epoch(), next.current(), false));
         }
-        PrivateAccess.callStatic(turn, "io.matriarch.agent.rules.LeaseRules", "record", turn, next, revision);
+        PrivateAccess.callStatic(step, "io.matriarch.agent.rules.LeaseRules", "record", step, next, revision);
     }
 
     /** Drops the former synchronous standby sets. */
@@ -55,8 +55,8 @@ public final class QuorumHooks {
     }
 
     /** The end of WAL from before the last WAL sender reloaded. */
-    public static Optional<Lsn> theBarrier(Optional<Lsn> end, Object turn) {
-        var applied = (Optional<?>) PrivateAccess.value(PrivateAccess.value(turn, "sync"), "applied");
+    public static Optional<Lsn> theBarrier(Optional<Lsn> end, Object step) {
+        var applied = (Optional<?>) PrivateAccess.value(PrivateAccess.value(step, "sync"), "applied");
         return applied.map(known -> ((Optional<?>) PrivateAccess.value(known, "barrier")).map(Lsn.class::cast))
                 .orElse(end);
     }
@@ -73,8 +73,8 @@ public final class QuorumHooks {
     }
 
     /** All detached standbys, regardless of their positions. */
-    public static Collection<InstanceId> allThatPledged(DetachedStandbys pledged, Object position) {
-        return pledged.instances();
+    public static Collection<InstanceId> allThatDetached(DetachedStandbys detached, Object position) {
+        return detached.instances();
     }
 
     /** Compares LSNs and ignores timelines. */

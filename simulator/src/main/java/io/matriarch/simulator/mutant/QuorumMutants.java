@@ -225,7 +225,7 @@ final class QuorumMutants {
                         replaceCall(
                                 "core.failover.DetachedStandbys#bestOf",
                                 "core.failover.DetachedStandbys#noFurtherThan",
-                                HOOKS + "allThatPledged")),
+                                HOOKS + "allThatDetached")),
                 mutant(
                         "name-without-epoch",
                         "a standby uses the same application_name in every epoch",

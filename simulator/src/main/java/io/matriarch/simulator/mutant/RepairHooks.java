@@ -33,20 +33,20 @@ public final class RepairHooks {
     }
 
     /** Treats every primary after the first as already configured. */
-    public static boolean alwaysAfterTheFirst(Object server, Object turn, Assignment.Lead goal) {
+    public static boolean alwaysAfterTheFirst(Object server, Object step, Assignment.Lead goal) {
         return goal.epoch().value() > 1 || PrivateAccess.callBoolean(server, "converged");
     }
 
     /** Clones only in the first epoch. */
-    public static void copyAtFirstOnly(Object turn, Upstream leader) {
-        var pledge = (PersistedState) PrivateAccess.value(turn, "persisted");
-        if (pledge.accepted().value() == 1) {
-            PrivateAccess.callStatic(turn, "io.matriarch.agent.rules.Following", "cloneWhenDue", turn, leader);
+    public static void copyAtFirstOnly(Object step, Upstream leader) {
+        var persisted = (PersistedState) PrivateAccess.value(step, "persisted");
+        if (persisted.accepted().value() == 1) {
+            PrivateAccess.callStatic(step, "io.matriarch.agent.rules.Following", "cloneWhenDue", step, leader);
         }
     }
 
     /** Takes every upstream for one that Matriarch does not run. */
-    public static DiscardableWal everythingGivenUp(DiscardableWal own, DiscardableWal upstream) {
+    public static DiscardableWal everythingDiscardable(DiscardableWal own, DiscardableWal upstream) {
         return DiscardableWal.everything(own.and(upstream).system());
     }
 }

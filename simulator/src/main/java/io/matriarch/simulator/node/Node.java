@@ -173,12 +173,12 @@ public final class Node {
 
     /** Takes a snapshot of all its files; the result restarts it from them. */
     public Runnable snapshot() {
-        var pledge = host.stateFile().onDisk();
+        var persisted = host.stateFile().onDisk();
         var files = host.postgres().snapshot();
         return () -> {
             var wasUp = up;
             crash(true);
-            host.stateFile().restore(pledge);
+            host.stateFile().restore(persisted);
             files.run();
             if (wasUp) {
                 boot();

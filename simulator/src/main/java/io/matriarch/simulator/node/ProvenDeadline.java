@@ -85,8 +85,8 @@ final class ProvenDeadline {
             if (epoch != null && outcome instanceof Outcome.Done) {
                 extend(epoch, sent + lasts);
             }
-        } else if (input instanceof Input.Received(var _, ToAgent.Confirm(var appeal, var _))) {
-            extend(appeal.epoch(), appeal.askedNanos() + lasts);
+        } else if (input instanceof Input.Received(var _, ToAgent.Confirm(var request, var _))) {
+            extend(request.epoch(), request.askedNanos() + lasts);
         }
     }
 

@@ -72,11 +72,11 @@ final class VirtualActions {
     }
 
     /** Called once, when the agent has read its state file and asked its watchdog. */
-    void begin(PersistedState pledge, WatchdogDeadline found, long now) {
+    void begin(PersistedState persisted, WatchdogDeadline found, long now) {
         proof = Optional.of(new ProvenDeadline(
                 found,
-                pledge.lease().isPresent(),
-                pledge.assignment()
+                persisted.lease().isPresent(),
+                persisted.assignment()
                         .filter(goal -> !(goal instanceof Assignment.Lead))
                         .isPresent(),
                 now));
@@ -146,8 +146,8 @@ final class VirtualActions {
                         .files()
                         .cancel(cancel.operation(), cancel.running().isPresent());
             case Action.Call(var id, var call) -> call(id, call, now.config());
-            case Action.Save(var id, var pledge) ->
-                host.stateFile().write(pledge, agent, onDisk -> agent.put(new Input.Saved(id, onDisk)));
+            case Action.Save(var id, var persisted) ->
+                host.stateFile().write(persisted, agent, onDisk -> agent.put(new Input.Saved(id, onDisk)));
             // The configuration is part of the state here.
             case Action.SaveConfig _ -> {}
             case Action.Send(var channel, var message) -> agent.socket().send(channel, message);

@@ -88,17 +88,17 @@ final class VirtualAgent implements VirtualWatchdog.ConnectedAgent {
                 .after(
                         starting,
                         () -> execute(() -> takeover.ifPlanned(
-                                () -> host.stateFile().read(pledge -> execute(() -> begin(pledge))))));
+                                () -> host.stateFile().read(persisted -> execute(() -> begin(persisted))))));
     }
 
-    private void begin(PersistedState pledge) {
+    private void begin(PersistedState persisted) {
         host.postgres().onExit(() -> put(new Input.PostmasterExited()));
         var found = host.watchdog().connect(this);
         fence.begin();
         var now = host.clock().nanos();
-        actions.begin(pledge, found, now);
+        actions.begin(persisted, found, now);
         state = Optional.of(
-                AgentState.initial(config, pledge, found, host.random().nextLong(), now));
+                AgentState.initial(config, persisted, found, host.random().nextLong(), now));
         tick();
     }
 

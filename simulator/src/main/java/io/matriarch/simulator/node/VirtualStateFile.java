@@ -65,7 +65,7 @@ final class VirtualStateFile {
      * @param process runs the writer's steps while its process lives
      * @param done receives whether the write succeeded
      */
-    void write(PersistedState pledge, Executor process, Consumer<Boolean> done) {
+    void write(PersistedState persisted, Executor process, Consumer<Boolean> done) {
         var nanos = delay.drawNanos(random);
         var isFirst = inPlace.equals(PersistedState.NONE);
         if (full && (isFirst || random.nextDouble() < TOO_LONG)) {
@@ -73,12 +73,12 @@ final class VirtualStateFile {
             return;
         }
         var untilInPlace = (long) (nanos * UNTIL_IN_PLACE);
-        Runnable put = () -> put(pledge, nanos - untilInPlace, process, done);
+        Runnable put = () -> put(persisted, nanos - untilInPlace, process, done);
         clock.after(untilInPlace, () -> whenDiskAnswers(() -> process.execute(put)));
     }
 
-    private void put(PersistedState pledge, long untilOnDisk, Executor process, Consumer<Boolean> done) {
-        inPlace = pledge;
+    private void put(PersistedState persisted, long untilOnDisk, Executor process, Consumer<Boolean> done) {
+        inPlace = persisted;
         Runnable forced = () -> {
             // A system call completes even if its process has died.
             force();

@@ -14,7 +14,7 @@ final class FlushLog {
     /** Records that WAL is flushed up to {@code end} from {@code nowNanos} on. */
     void add(long nowNanos, long end) {
         if (size == times.length) {
-            makeRoom(nowNanos - REMEMBERED_NANOS);
+            forgetBefore(nowNanos - REMEMBERED_NANOS);
         }
         times[size] = nowNanos;
         ends[size++] = end;
@@ -47,7 +47,7 @@ final class FlushLog {
         return index;
     }
 
-    private void makeRoom(long horizonNanos) {
+    private void forgetBefore(long horizonNanos) {
         var keepFrom = 0;
         while (keepFrom + 1 < size && times[keepFrom + 1] <= horizonNanos) {
             keepFrom++;

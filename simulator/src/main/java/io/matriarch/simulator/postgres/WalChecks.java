@@ -45,7 +45,7 @@ record WalChecks(AgentSide agent, PeerQueries questions) {
                             assess.upstream(),
                             answer -> done.accept(new WorkResult.Assessed(assess(data, assess, answer))));
                 case ServerWork.QuarantineWal _ -> done.accept(DONE);
-                case ServerWork.PublishGivenUp(var timeline, var givenUp) -> done.accept(publish(timeline, givenUp));
+                case ServerWork.PublishGivenUp(var timeline, var discardable) -> done.accept(publish(timeline, discardable));
                 case ServerWork.RelayGivenUp(var timeline, var source) ->
                     questions.ask(source, answer -> done.accept(relay(timeline, answer)));
             }
@@ -164,8 +164,8 @@ record WalChecks(AgentSide agent, PeerQueries questions) {
         };
     }
 
-    private WorkResult publish(Timeline timeline, DiscardableWal givenUp) {
-        agent.server.published = DiscardedWalParameter.value(timeline, givenUp);
+    private WorkResult publish(Timeline timeline, DiscardableWal discardable) {
+        agent.server.published = DiscardedWalParameter.value(timeline, discardable);
         return DONE;
     }
 
@@ -174,7 +174,7 @@ record WalChecks(AgentSide agent, PeerQueries questions) {
                                 && peer.data().branch.timeline.equals(timeline)
                         ? publishedBy(peer)
                         : Optional.<DiscardableWal>empty())
-                .map(givenUp -> publish(timeline, givenUp))
+                .map(discardable -> publish(timeline, discardable))
                 .orElseGet(() -> AgentSide.failed("the upstream has published nothing for this timeline yet"));
     }
 

@@ -32,8 +32,8 @@ final class ExemptionTally {
     void add(TrialResult result) {
         var needed = new HashSet<Key>();
         result.coverage().forEach((branch, times) -> {
-            if (branch.startsWith(TrialResult.EXCUSED)) {
-                var exemption = Report.ExemptedInvariant.of(branch.substring(TrialResult.EXCUSED.length()), times, 1);
+            if (branch.startsWith(TrialResult.EXEMPTED)) {
+                var exemption = Report.ExemptedInvariant.of(branch.substring(TrialResult.EXEMPTED.length()), times, 1);
                 var key = new Key(exemption.invariant(), exemption.reason());
                 count(key).times += times;
                 needed.add(key);

@@ -81,7 +81,7 @@ public final class ReportAssembler {
                 tally.faultRows(),
                 tally.worstSeeds(facts.replayCommand()),
                 tally.exclusions(),
-                tally.excuses(),
+                tally.exemptions(),
                 tally.coverageReport(),
                 mutants,
                 determinism.stream().findFirst(),

@@ -36,7 +36,7 @@ public final class Tally {
     private final TreeMap<String, Excluded> excluded = new TreeMap<>();
     private final TreeMap<String, Long> excludedTrials = new TreeMap<>();
     private final TreeMap<String, long[]> coverage = new TreeMap<>();
-    private final TreeMap<String, long[]> excused = new TreeMap<>();
+    private final TreeMap<String, long[]> exempted = new TreeMap<>();
     private final WorstSeeds worst = new WorstSeeds();
     private Outcome outcome = Outcome.PASSED;
     private long trials;
@@ -160,8 +160,8 @@ public final class Tally {
     }
 
     private void coverage(String branch, int times) {
-        var counts = branch.startsWith(TrialResult.EXCUSED)
-                ? excused.computeIfAbsent(branch.substring(TrialResult.EXCUSED.length()), _ -> new long[2])
+        var counts = branch.startsWith(TrialResult.EXEMPTED)
+                ? exempted.computeIfAbsent(branch.substring(TrialResult.EXEMPTED.length()), _ -> new long[2])
                 : coverage.computeIfAbsent(branch, _ -> new long[2]);
         counts[0] += times;
         counts[1]++;
@@ -255,8 +255,8 @@ public final class Tally {
                 .toList();
     }
 
-    synchronized List<Report.ExemptedInvariant> excuses() {
-        return excused.entrySet().stream()
+    synchronized List<Report.ExemptedInvariant> exemptions() {
+        return exempted.entrySet().stream()
                 .map(entry -> Report.ExemptedInvariant.of(entry.getKey(), entry.getValue()[0], entry.getValue()[1]))
                 .toList();
     }

@@ -83,9 +83,9 @@ public final class LiveRun {
     public int run(Seeds seeds) throws IOException {
         var settings = setup.settings();
         var profile = Feasibility.possible(setup.profile());
-        var room = Timings.of(settings.cluster()).lease().ttl().plus(BEYOND_A_LEASE);
+        var span = Timings.of(settings.cluster()).lease().ttl().plus(BEYOND_A_LEASE);
         var plans = LongStream.rangeClosed(seeds.first(), seeds.last())
-                .mapToObj(seed -> StoredPlan.of(seed, settings.draw(profile, seed, settings.leastNodes(), room)))
+                .mapToObj(seed -> StoredPlan.of(seed, settings.draw(profile, seed, settings.leastNodes(), span)))
                 .toList();
         return run(
                 settings,

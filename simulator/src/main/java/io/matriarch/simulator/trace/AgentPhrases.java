@@ -118,12 +118,12 @@ final class AgentPhrases {
     }
 
     /** A failsafe request or its acknowledgement. */
-    static String appeal(FailsafeRequest appeal, InstanceId who) {
-        if (!who.equals(appeal.leader())) {
+    static String appeal(FailsafeRequest request, InstanceId who) {
+        if (!who.equals(request.leader())) {
             return "acknowledges the failsafe request: it will not acquire the leader key while %s is primary without etcd"
-                    .formatted(appeal.leader());
+                    .formatted(request.leader());
         }
-        return appeal.withdrawn()
+        return request.withdrawn()
                 ? "withdraws its failsafe request"
                 : "cannot reach etcd and sends a failsafe request to all members";
     }

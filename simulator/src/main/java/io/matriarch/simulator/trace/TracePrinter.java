@@ -54,7 +54,7 @@ public final class TracePrinter implements History.Listener {
     private final TreeMap<InstanceId, Assignment> told = new TreeMap<>();
     private final TreeMap<InstanceId, Epoch> pledged = new TreeMap<>();
     private final TreeMap<InstanceId, Obstacle> obstacles = new TreeMap<>();
-    private final TreeMap<InstanceId, FailsafeRequest> appeals = new TreeMap<>();
+    private final TreeMap<InstanceId, FailsafeRequest> failsafeRequests = new TreeMap<>();
 
     /** Leaves out everything after {@code until} of virtual time. */
     public TracePrinter(Duration until) {
@@ -98,7 +98,7 @@ public final class TracePrinter implements History.Listener {
                 AgentPhrases.ending(work, result).ifPresent(text -> say(at, who, text));
             case TraceEvent.PledgeSaved(var who, var pledge) -> pledge(at, who, pledge.accepted());
             case TraceEvent.CanaryAcknowledged _, TraceEvent.LinkSought _ -> {}
-            case TraceEvent.AppealTold(var who, var appeal) -> appeal(at, who, appeal);
+            case TraceEvent.AppealTold(var who, var request) -> appeal(at, who, request);
             case TraceEvent.DeadlineUnproven(var who, var by) ->
                 say(
                         at,
@@ -233,11 +233,11 @@ public final class TracePrinter implements History.Listener {
     }
 
     /** Prints only the first of a series of failsafe requests or acknowledgements. */
-    private void appeal(long at, InstanceId who, FailsafeRequest appeal) {
+    private void appeal(long at, InstanceId who, FailsafeRequest request) {
         var first = new FailsafeRequest(
-                appeal.leader(), appeal.epoch(), appeal.token(), 0, appeal.gives(), appeal.binds(), appeal.withdrawn());
-        if (!first.equals(appeals.put(who, first))) {
-            say(at, who, AgentPhrases.appeal(appeal, who));
+                request.leader(), request.epoch(), request.token(), 0, request.gives(), request.binds(), request.withdrawn());
+        if (!first.equals(failsafeRequests.put(who, first))) {
+            say(at, who, AgentPhrases.appeal(request, who));
         }
     }
 

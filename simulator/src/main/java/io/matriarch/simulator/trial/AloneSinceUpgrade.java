@@ -60,7 +60,7 @@ final class AloneSinceUpgrade {
     }
 
     /** Whether a primary that was lost at that time needs an operator for this reason. */
-    boolean excusesLossAt(long nanos) {
+    boolean exemptsLossAt(long nanos) {
         return isAlone && nanos <= untilNanos;
     }
 }

@@ -42,8 +42,8 @@ public final class Coverage implements History.Listener {
             case TraceEvent.DeadmanReplaced _ -> count("deadman replaced");
             case TraceEvent.KillOrdered killed -> count("killed by " + killed.by());
             case TraceEvent.CanaryAcknowledged _ -> count("canary acknowledged");
-            case TraceEvent.AppealTold(var by, var appeal) ->
-                count(by.equals(appeal.leader()) ? "appeal without etcd" : "consent to an appeal");
+            case TraceEvent.AppealTold(var by, var request) ->
+                count(by.equals(request.leader()) ? "appeal without etcd" : "consent to an appeal");
             case TraceEvent.AgentDecided(var _, var entry) ->
                 count(entry.events().isEmpty() ? "decider key acquired by an agent" : "decision of an agent");
             case TraceEvent.WalDiscarded _ -> count("WAL discarded");
@@ -140,7 +140,7 @@ public final class Coverage implements History.Listener {
     SortedMap<String, Integer> countsWith(List<Checkers> checkers) {
         var all = new TreeMap<>(counts);
         checkers.forEach(each -> each.exempted()
-                .forEach((reason, often) -> all.merge(TrialResult.EXCUSED + reason, often, Integer::sum)));
+                .forEach((reason, often) -> all.merge(TrialResult.EXEMPTED + reason, often, Integer::sum)));
         return all;
     }
 }

@@ -25,15 +25,15 @@ final class HeavyTails {
 
     private HeavyTails() {}
 
-    /** The delays within {@code room}, by time, counted from the same moment as {@code planned}. */
-    static List<PlannedFault> draw(RandomGenerator random, Duration room, List<PlannedFault> planned) {
+    /** The delays within {@code span}, by time, counted from the same moment as {@code planned}. */
+    static List<PlannedFault> draw(RandomGenerator random, Duration span, List<PlannedFault> planned) {
         var stalls = planned.stream().filter(PlannedFault::isStall).toList();
         var delays = new ArrayList<PlannedFault>();
         var free = Duration.ZERO;
         while (true) {
             var at = free.plusNanos(1 + random.nextLong(MOST_GAP_NANOS));
             var lasts = length(random);
-            if (at.plus(lasts).compareTo(room) > 0) {
+            if (at.plus(lasts).compareTo(span) > 0) {
                 return delays;
             }
             var end = caughtUp(at, lasts);

@@ -182,7 +182,7 @@ final class LostHostRule implements History.Listener {
                                 .isPresent())) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }
-        if (isPrimaryLost && hits.stream().anyMatch(hit -> alone.excusesLossAt(hit.atNanos()))) {
+        if (isPrimaryLost && hits.stream().anyMatch(hit -> alone.exemptsLossAt(hit.atNanos()))) {
             return Optional.of(Exemption.NO_SYNCHRONOUS_SET);
         }
         var keepsFallback = state.majorUpgrade()

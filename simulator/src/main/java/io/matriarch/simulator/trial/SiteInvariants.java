@@ -42,7 +42,7 @@ final class SiteInvariants {
     /** The sites whose record in etcd promises that every commit is on a standby. */
     private final Set<ClusterName> synchronous = new TreeSet<>();
 
-    private @Nullable World givenUp;
+    private @Nullable World discardable;
     private long reachableSinceNanos = NEVER;
     private long tokenNanos;
     private long lastWriteNanos;
@@ -67,7 +67,7 @@ final class SiteInvariants {
             case TraceEvent.BecameWritable became -> {
                 unchecked.add(became.instance());
                 TwoSites.primary(sites.other(site))
-                        .filter(_ -> givenUp == null)
+                        .filter(_ -> discardable == null)
                         .ifPresent(other -> violated(
                                 Invariant.ONE_WRITABLE_SITE,
                                 "%s becomes writable beside %s".formatted(became.instance(), other.instance())));
@@ -75,7 +75,7 @@ final class SiteInvariants {
             case TraceEvent.EventPersisted persisted -> {
                 if (persisted.event() instanceof SiteRoleChanged changed
                         && changed.record().token().isPresent()
-                        && site != givenUp) {
+                        && site != discardable) {
                     tokenNanos = at;
                 }
                 if (++events == MOST_EVENTS) {
@@ -98,7 +98,7 @@ final class SiteInvariants {
     }
 
     private void acknowledged(World site, long at, TraceEvent.WriteAcknowledged write) {
-        if (site == givenUp) {
+        if (site == discardable) {
             if (reachableSinceNanos <= Math.max(at - NOTICE_NANOS, agentStarts.getOrDefault(write.by(), 0L))) {
                 violated(
                         Invariant.ONE_WRITABLE_SITE,
@@ -140,14 +140,14 @@ final class SiteInvariants {
 
     /** The operator gives up that site, and those of its commits that have not reached every member of the other. */
     void giveUp(World lost) {
-        givenUp = lost;
+        discardable = lost;
         commits.removeIf(commit -> commit.site() == lost
                 && !sites.other(lost).all().stream().map(Node::postgres).allMatch(commit.readers()));
         watchLink();
     }
 
     private void watchLink() {
-        var lost = givenUp;
+        var lost = discardable;
         if (lost == null) {
             reachableSinceNanos = NEVER;
             return;
@@ -162,7 +162,7 @@ final class SiteInvariants {
 
     /** No site is given up any more. */
     void rejoined() {
-        givenUp = null;
+        discardable = null;
     }
 
     /** Whether a write was acknowledged since then, and every host that is up has it. */

@@ -300,8 +300,8 @@ public final class Trial implements TrialRunner {
         }
 
         private void planDelays(long startNanos, long overNanos) {
-            var room = Duration.ofNanos(Math.min(overNanos - startNanos, PlannedFault.LATEST.toNanos()));
-            for (var delay : HeavyTails.draw(new RandomSource(seed).of("heavy tails"), room, plan.faults())) {
+            var span = Duration.ofNanos(Math.min(overNanos - startNanos, PlannedFault.LATEST.toNanos()));
+            for (var delay : HeavyTails.draw(new RandomSource(seed).of("heavy tails"), span, plan.faults())) {
                 world.time.at(startNanos + delay.at().toNanos(), () -> injection.delay(delay));
             }
         }

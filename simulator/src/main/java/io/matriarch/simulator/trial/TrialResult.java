@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * The result of a trial.
  *
  * @param digest of its history: the same in every run of the same seed and commit
- * @param happenings the number of trace events
+ * @param traceEvents the number of trace events
  * @param coverage how often each branch was taken: faults that began, kinds of events, verdicts and reasons of the
  *     policy
  * @param cameRightIn the time from the last fault until the cluster stayed healthy, or until the trial's end
@@ -29,14 +29,14 @@ public record TrialResult(
         List<Outage> outages,
         List<Loss> losses,
         long digest,
-        long happenings,
+        long traceEvents,
         long virtualNanos,
         SortedMap<String, Integer> coverage,
         Duration cameRightIn,
         Optional<Disruptions> disruptions) {
 
     /** The prefix of an exemption's key in {@link #coverage}; the invariant's number and the reason follow. */
-    public static final String EXCUSED = "excused ";
+    public static final String EXEMPTED = "excused ";
 
     /** One that was healthy from the end of its faults on. */
     public TrialResult(
@@ -46,10 +46,10 @@ public record TrialResult(
             List<Outage> outages,
             List<Loss> losses,
             long digest,
-            long happenings,
+            long traceEvents,
             long virtualNanos,
             SortedMap<String, Integer> coverage) {
-        this(seed, plan, violations, outages, losses, digest, happenings, virtualNanos, coverage, Duration.ZERO, Optional.empty());
+        this(seed, plan, violations, outages, losses, digest, traceEvents, virtualNanos, coverage, Duration.ZERO, Optional.empty());
     }
 
     public TrialResult {

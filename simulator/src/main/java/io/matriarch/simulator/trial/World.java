@@ -157,7 +157,7 @@ final class World {
         }
         copies = original -> spareMachine(original, randomSource, calibration);
         patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
-        orchestrators = new Orchestrators(runtime, time, randomSource, calibration, history, spec.name(), number -> surroundings(number, randomSource, settings), Orchestrators.SPLIT_BRAIN_DELAY);
+        orchestrators = new Orchestrators(runtime, time, randomSource, calibration, history, spec.name(), number -> dependencies(number, randomSource, settings), Orchestrators.SPLIT_BRAIN_DELAY);
         clients = new Clients(
                 time,
                 randomSource,
@@ -199,7 +199,7 @@ final class World {
         }
     }
 
-    private ClusterDependencies surroundings(int number, RandomSource randomSource, TrialSettings settings) {
+    private ClusterDependencies dependencies(int number, RandomSource randomSource, TrialSettings settings) {
         var place = NetworkHost.ofOrchestrator(number);
         var connector = new VirtualConnector(
                 place,

@@ -24,7 +24,7 @@ class DetachedStandbysStayDetachedTest {
         HistoryBuilder.inQuorumMode()
                 .streams(B, A, "pg-test-2@1")
                 .pledges(B, 2)
-                .hearsPledge(B, 2)
+                .hearsDetached(B, 2)
                 .violates(RULE, "has detached for epoch 2, but streams as pg-test-2@1");
     }
 
@@ -41,7 +41,7 @@ class DetachedStandbysStayDetachedTest {
                 .happens(new TraceEvent.StreamingEnded(B, "it was detached"))
                 .pledges(B, 2)
                 .has(B, 101)
-                .hearsPledge(B, 2)
+                .hearsDetached(B, 2)
                 .violates(RULE, "but now has WAL up to");
     }
 
@@ -50,7 +50,7 @@ class DetachedStandbysStayDetachedTest {
                 .happens(new TraceEvent.StreamingEnded(B, "it was detached"))
                 .pledges(B, 2)
                 .has(B, 100)
-                .hearsPledge(B, 2)
+                .hearsDetached(B, 2)
                 .keeps(RULE);
     }
 }

@@ -78,20 +78,20 @@ class MostAdvancedDetachedIsPromotedTest {
 
     @Test
     void noticesThatAnotherWithAsMuchHasRoomOnItsDisk() {
-        chosen(withoutRoom(revoked(BOTH)), C, pledged(B, 2, 100), pledged(C, 2, 100))
+        chosen(withoutFreeSpace(revoked(BOTH)), C, pledged(B, 2, 100), pledged(C, 2, 100))
                 .keeps(RULE);
-        chosen(withoutRoom(revoked(BOTH)), B, pledged(B, 2, 100), pledged(C, 2, 100))
+        chosen(withoutFreeSpace(revoked(BOTH)), B, pledged(B, 2, 100), pledged(C, 2, 100))
                 .violates(RULE, "pg-test-3 has as much WAL and ranks higher");
-        chosen(withoutRoom(revoked(BOTH).tags(B, false, false, 2)), C, pledged(B, 2, 100), pledged(C, 2, 100))
+        chosen(withoutFreeSpace(revoked(BOTH).tags(B, false, false, 2)), C, pledged(B, 2, 100), pledged(C, 2, 100))
                 .keeps(RULE);
     }
 
-    private static HistoryBuilder withoutRoom(HistoryBuilder story) {
+    private static HistoryBuilder withoutFreeSpace(HistoryBuilder story) {
         return story.pledges(B, 2)
                 .pledges(C, 2)
                 .at(20)
                 .hearsPledgeWithoutRoom(B, 2, 100)
-                .hearsPledge(C, 2, 100)
+                .hearsDetached(C, 2, 100)
                 .at(20.5);
     }
 
@@ -99,8 +99,8 @@ class MostAdvancedDetachedIsPromotedTest {
         return story.pledges(B, 2)
                 .pledges(C, 2)
                 .at(20)
-                .hearsPledge(B, 2, 100)
-                .hearsPledge(C, 2, 100)
+                .hearsDetached(B, 2, 100)
+                .hearsDetached(C, 2, 100)
                 .at(20.5);
     }
 
@@ -131,14 +131,14 @@ class MostAdvancedDetachedIsPromotedTest {
     @Test
     void noticesAPledgeThatNobodyHasToldOf() {
         chosen(
-                        revoked(BOTH).pledges(B, 2).hearsPledge(B, 2, 200).pledges(C, 2),
+                        revoked(BOTH).pledges(B, 2).hearsDetached(B, 2, 200).pledges(C, 2),
                         B,
                         pledged(B, 2, 200),
                         pledged(C, 2, 100))
                 .violates(
                         RULE,
                         "pg-test-3 is recorded as detached for epoch 2 with WAL up to 0/64, which it never reported");
-        chosen(revoked(BOTH).pledges(B, 2).hearsPledge(B, 2, 200), B, pledged(B, 2, 300))
+        chosen(revoked(BOTH).pledges(B, 2).hearsDetached(B, 2, 200), B, pledged(B, 2, 300))
                 .violates(
                         RULE,
                         "pg-test-2 is recorded as detached for epoch 2 with WAL up to 0/12C, which it never reported");
@@ -176,7 +176,7 @@ class MostAdvancedDetachedIsPromotedTest {
         var verdict = new CandidateVerdict(
                 B, Verdict.ELIGIBLE, "has pledged", Optional.of(new Lsn(100)), Optional.of(new Timeline(1)), lagBytes);
         var story =
-                revoked(BOTH).pledges(B, 2).pledges(C, 2).hearsPledge(B, 2, 100).hearsPledge(C, 2, 200);
+                revoked(BOTH).pledges(B, 2).pledges(C, 2).hearsDetached(B, 2, 100).hearsDetached(C, 2, 200);
         return chosen(story, C, List.of(verdict), pledged(B, 2, 100), pledged(C, 2, 200));
     }
 
@@ -206,7 +206,7 @@ class MostAdvancedDetachedIsPromotedTest {
     /** On what all of them have told. */
     private static HistoryBuilder decides(HistoryBuilder story, InstanceId to, Evidence.Pledged... pledges) {
         for (var pledge : pledges) {
-            story.hearsPledge(
+            story.hearsDetached(
                     pledge.standby(),
                     (int) pledge.epoch().value(),
                     pledge.received().value());

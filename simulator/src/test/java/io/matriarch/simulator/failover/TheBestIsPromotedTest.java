@@ -60,7 +60,7 @@ class TheBestIsPromotedTest {
     @Test
     void doesNotAskForWhoHasNoRoomOnItsDisk() {
         calm().hearsPledgeWithoutRoom(C, 1, 200).at(20).decides(2, A, B).keeps(RULE);
-        calm().hearsPledge(C, 1, 200).at(20).decides(2, A, B).violates(RULE, "pg-test-3 had 0/C8");
+        calm().hearsDetached(C, 1, 200).at(20).decides(2, A, B).violates(RULE, "pg-test-3 had 0/C8");
     }
 
     private static HistoryBuilder calm() {

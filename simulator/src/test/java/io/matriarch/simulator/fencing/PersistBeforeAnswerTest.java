@@ -23,7 +23,7 @@ class PersistBeforeAnswerTest {
 
     @Test
     void noticesAPledgeThatIsToldBeforeItIsOnDisk() {
-        HistoryBuilder.inQuorumMode().hearsPledge(B, 2).violates(RULE, "reports that it detached for epoch 2");
+        HistoryBuilder.inQuorumMode().hearsDetached(B, 2).violates(RULE, "reports that it detached for epoch 2");
     }
 
     @Test

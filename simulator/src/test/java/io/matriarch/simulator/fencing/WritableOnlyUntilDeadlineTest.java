@@ -170,7 +170,7 @@ class WritableOnlyUntilDeadlineTest {
                 .keeps(RULE);
     }
 
-    private static HistoryBuilder vouchedFor(double sent, double answered) {
+    private static HistoryBuilder extended(double sent, double answered) {
         return HistoryBuilder.ofAWholeCluster()
                 .at(answered)
                 .happens(new TraceEvent.CanaryAcknowledged(A, new Epoch(1), (long) (sent * 1e9)));
@@ -178,14 +178,14 @@ class WritableOnlyUntilDeadlineTest {
 
     @Test
     void isContentWithALeaderThatOutlivesItsLeaseWhileStandbysVouchForIt() {
-        vouchedFor(19, 19.1).at(20).losesKey(A).at(28).acknowledges(A, 1, 100).keeps(RULE);
+        extended(19, 19.1).at(20).losesKey(A).at(28).acknowledges(A, 1, 100).keeps(RULE);
     }
 
     /** A leader that goes on without etcd is told to hand over, and a slow network brings an answer of before. */
     @Test
     void isContentWithAnAnswerOfBeforeItGaveUpWhatOthersVouchedFor() {
         var appeal = new FailsafeRequest(A, new Epoch(1), 1, 0, Duration.ofSeconds(8), Duration.ofSeconds(9), true);
-        var story = vouchedFor(19, 19.1)
+        var story = extended(19, 19.1)
                 .at(20)
                 .losesKey(A)
                 .at(22)
@@ -199,12 +199,12 @@ class WritableOnlyUntilDeadlineTest {
 
     @Test
     void noticesThatNobodyHasVouchedForTooLong() {
-        vouchedFor(19, 19.1).at(20).losesKey(A).at(30).acknowledges(A, 1, 100).violates(RULE, "acknowledges write");
+        extended(19, 19.1).at(20).losesKey(A).at(30).acknowledges(A, 1, 100).violates(RULE, "acknowledges write");
     }
 
     @Test
     void noticesThatItIsWritableThoughNobodyVouchesAnyMoreAlsoWhenNobodyWrites() {
-        vouchedFor(19, 19.1)
+        extended(19, 19.1)
                 .at(20)
                 .losesKey(A)
                 .at(29.5)
@@ -214,7 +214,7 @@ class WritableOnlyUntilDeadlineTest {
 
     @Test
     void noticesAuthorityThatIsCountedFromTheAnswer() {
-        vouchedFor(9, 19).at(20).losesKey(A).violates(RULE, "when the leader key of pg-test-1 disappears");
+        extended(9, 19).at(20).losesKey(A).violates(RULE, "when the leader key of pg-test-1 disappears");
     }
 
     @Test

@@ -13,14 +13,14 @@ class FullDiskCausesSwitchoverTest {
     /** The first leader leads since the first second. */
     private static final int COOLED_DOWN = 310;
 
-    private static HistoryBuilder littleRoomAt(double seconds, InstanceId... on) {
+    private static HistoryBuilder littleFreeSpaceAt(double seconds, InstanceId... on) {
         return HistoryBuilder.ofAWholeCluster().at(seconds).begins(new Fault.DiskRunsFull(Target.ALL), on);
     }
 
     @Test
     void aLeaderThatHasLedForLongHandsOver() {
-        littleRoomAt(COOLED_DOWN, A).at(COOLED_DOWN + 1).switchesOver(2, A, B).keeps(Invariant.NO_FLAPPING);
-        littleRoomAt(COOLED_DOWN, A)
+        littleFreeSpaceAt(COOLED_DOWN, A).at(COOLED_DOWN + 1).switchesOver(2, A, B).keeps(Invariant.NO_FLAPPING);
+        littleFreeSpaceAt(COOLED_DOWN, A)
                 .at(COOLED_DOWN + 20)
                 .ends()
                 .violates(Invariant.NO_OPERATION_STUCK, "pg-test-1 remains primary although its disk is almost full");
@@ -28,8 +28,8 @@ class FullDiskCausesSwitchoverTest {
 
     @Test
     void oneThatHasNotLedForLongLeadsOn() {
-        littleRoomAt(100, A).at(200).ends().keeps(Invariant.NO_OPERATION_STUCK);
-        littleRoomAt(100, A)
+        littleFreeSpaceAt(100, A).at(200).ends().keeps(Invariant.NO_OPERATION_STUCK);
+        littleFreeSpaceAt(100, A)
                 .at(101)
                 .switchesOver(2, A, B)
                 .violates(Invariant.NO_FLAPPING, "after only 100 s as primary");
@@ -37,7 +37,7 @@ class FullDiskCausesSwitchoverTest {
 
     @Test
     void nobodyTakesOverWhoseDiskIsNoBetter() {
-        littleRoomAt(COOLED_DOWN, A, B)
+        littleFreeSpaceAt(COOLED_DOWN, A, B)
                 .at(COOLED_DOWN + 11)
                 .switchesOver(2, A, B)
                 .violates(Invariant.THE_BEST_IS_PROMOTED, "to pg-test-2, which is also low on disk space");

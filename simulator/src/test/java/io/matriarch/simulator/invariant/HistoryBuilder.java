@@ -379,12 +379,12 @@ public final class HistoryBuilder {
     }
 
     /** The orchestrator hears that a standby has pledged. */
-    public HistoryBuilder hearsPledge(InstanceId id, int epoch) {
-        return hearsPledge(id, epoch, 100);
+    public HistoryBuilder hearsDetached(InstanceId id, int epoch) {
+        return hearsDetached(id, epoch, 100);
     }
 
     /** The orchestrator hears that a standby has pledged, and where its WAL ends. */
-    public HistoryBuilder hearsPledge(InstanceId id, int epoch, long position) {
+    public HistoryBuilder hearsDetached(InstanceId id, int epoch, long position) {
         return hears(
                 id,
                 epoch,

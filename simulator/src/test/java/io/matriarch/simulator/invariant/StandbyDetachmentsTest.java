@@ -41,15 +41,15 @@ class StandbyDetachmentsTest {
 
     @Test
     void noticesAStandbyThatPledgedAndStillStreams() {
-        pledgedAndStreaming("pg-test-3@1").violates(RULE, "of which only 1 are detached");
+        detachedAndStreaming("pg-test-3@1").violates(RULE, "of which only 1 are detached");
     }
 
     @Test
     void whoStreamsUnderTheNameOfALaterEpochIsNotCounted() {
-        pledgedAndStreaming("pg-test-3@2").keeps(RULE);
+        detachedAndStreaming("pg-test-3@2").keeps(RULE);
     }
 
-    private static HistoryBuilder pledgedAndStreaming(String name) {
+    private static HistoryBuilder detachedAndStreaming(String name) {
         return counting(StandbyRecord.settled(new Epoch(1), BOTH))
                 .pledges(B, 2)
                 .pledges(C, 2)

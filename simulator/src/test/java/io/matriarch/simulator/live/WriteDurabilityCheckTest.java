@@ -97,9 +97,9 @@ final class WriteDurabilityCheckTest {
                         assertThat(violation.what()).isEqualTo("rejected writes are present in the database: [2]"));
     }
 
-    private WriteDurabilityCheck judge(long rpoBytes, Set<Long> found, TraceEvent... happenings) {
+    private WriteDurabilityCheck judge(long rpoBytes, Set<Long> found, TraceEvent... traceEvents) {
         var kept = new WriteDurabilityCheck(rpoBytes, violations::add);
-        kept.judge(Stream.of(happenings).map(one -> new TimedEvent(1, one)).toList(), found, SECOND);
+        kept.judge(Stream.of(traceEvents).map(one -> new TimedEvent(1, one)).toList(), found, SECOND);
         return kept;
     }
 

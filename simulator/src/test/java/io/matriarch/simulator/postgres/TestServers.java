@@ -36,7 +36,7 @@ final class TestServers {
     final Calibration calibration = GuessedCalibration.guessed();
     final Network network;
     final History history = new History(time, History.Precision.WORDS);
-    final List<TraceEvent> happenings = new ArrayList<>();
+    final List<TraceEvent> traceEvents = new ArrayList<>();
     final List<VirtualPostgres> servers = new ArrayList<>();
     private final TreeMap<String, String> parameters = new TreeMap<>();
 
@@ -47,7 +47,7 @@ final class TestServers {
     TestServers(int size, long seed) {
         var randomSource = new RandomSource(seed);
         network = new Network(time, randomSource.of("network"), calibration.network());
-        history.listen((_, traceEvent) -> happenings.add(traceEvent));
+        history.listen((_, traceEvent) -> traceEvents.add(traceEvent));
         for (var seq = 1; seq <= size; seq++) {
             servers.add(new VirtualPostgres(
                     instance(seq), address(seq), time, randomSource, calibration, network, this::at, history));
@@ -192,7 +192,7 @@ final class TestServers {
         while (!condition.getAsBoolean()) {
             if (time.nowNanos() > limit || !time.advance()) {
                 throw new AssertionError("it never came; last: "
-                        + happenings.reversed().stream().limit(5).toList());
+                        + traceEvents.reversed().stream().limit(5).toList());
             }
         }
     }
@@ -207,6 +207,6 @@ final class TestServers {
     }
 
     <T extends TraceEvent> List<T> happened(Class<T> kind) {
-        return happenings.stream().filter(kind::isInstance).map(kind::cast).toList();
+        return traceEvents.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 }

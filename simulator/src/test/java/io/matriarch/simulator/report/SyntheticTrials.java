@@ -122,7 +122,7 @@ public final class SyntheticTrials {
     public static TrialResult excusing(long seed, String numberAndReason, int times) {
         var result = result(seed);
         var coverage = new TreeMap<>(result.coverage());
-        coverage.put(TrialResult.EXCUSED + numberAndReason, times);
+        coverage.put(TrialResult.EXEMPTED + numberAndReason, times);
         return new TrialResult(
                 seed,
                 result.plan(),

@@ -86,7 +86,7 @@ class FailoverRegressionsTest {
                 .anyMatch(loss -> loss.atMostBytes().isEmpty());
         assertThat(run.events(FailoverCompleted.class)).isNotEmpty();
         assertThat(run.result().coverage().keySet())
-                .noneMatch(counted -> counted.startsWith(TrialResult.EXCUSED + "1 "));
+                .noneMatch(counted -> counted.startsWith(TrialResult.EXEMPTED + "1 "));
     }
 
     @Test

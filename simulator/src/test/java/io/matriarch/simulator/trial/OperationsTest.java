@@ -159,10 +159,10 @@ class OperationsTest {
         var confirmation = indexOf(UpgradePhase.CONFIRMING, events);
         var late = AloneSinceUpgrade.GRACE.toNanos() + 1;
 
-        assertThat(heard(events.subList(0, confirmation)).excusesLossAt(late)).isTrue();
+        assertThat(heard(events.subList(0, confirmation)).exemptsLossAt(late)).isTrue();
         var confirmed = heard(events.subList(0, confirmation + 1));
-        assertThat(confirmed.excusesLossAt(late - 1)).isTrue();
-        assertThat(confirmed.excusesLossAt(late)).isFalse();
+        assertThat(confirmed.exemptsLossAt(late - 1)).isTrue();
+        assertThat(confirmed.exemptsLossAt(late)).isFalse();
 
         var withLinkedStandby = new ArrayList<>(events.subList(0, confirmation));
         withLinkedStandby.add(
@@ -172,7 +172,7 @@ class OperationsTest {
                                 && step.result().step() == UpgradeStep.LINK)
                         .findFirst()
                         .orElseThrow());
-        assertThat(heard(withLinkedStandby).excusesLossAt(0)).isFalse();
+        assertThat(heard(withLinkedStandby).exemptsLossAt(0)).isFalse();
     }
 
     private static int indexOf(UpgradePhase phase, List<ClusterEvent> events) {

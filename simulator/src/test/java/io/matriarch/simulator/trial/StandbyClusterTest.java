@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Trials of a cluster that follows a server outside. */
 class StandbyClusterTest {
 
-    private final List<TraceEvent> happenings = new ArrayList<>();
+    private final List<TraceEvent> traceEvents = new ArrayList<>();
 
     private TrialResult run(PlannedFault... faults) {
         try (var trial = new Trial(AkkaRuntime.create())) {
@@ -29,14 +29,14 @@ class StandbyClusterTest {
                     new FaultPlan(3, 0, true, false, List.of(faults), ZoneLayout.NONE, SyncLayout.DEFAULT),
                     1,
                     History.Precision.MOMENTS,
-                    (_, traceEvent) -> happenings.add(traceEvent));
+                    (_, traceEvent) -> traceEvents.add(traceEvent));
         }
     }
 
     @Test
     void itsLeaderStreamsFromOutsideAndTheOthersFromItsLeader() {
         assertThat(run().violations()).isEmpty();
-        assertThat(happenings)
+        assertThat(traceEvents)
                 .noneMatch(TraceEvent.BecameWritable.class::isInstance)
                 .noneMatch(TraceEvent.WriteFailed.class::isInstance)
                 .filteredOn(TraceEvent.StreamingBegan.class::isInstance)
@@ -49,10 +49,10 @@ class StandbyClusterTest {
     void clientsWriteToItFromWhenItIsDeclaredToBeNone() {
         var result = run(PlannedFault.at(Duration.ofSeconds(3), new Fault.ClusterPromoted()));
         assertThat(result.violations()).isEmpty();
-        assertThat(happenings)
+        assertThat(traceEvents)
                 .filteredOn(TraceEvent.WriteAcknowledged.class::isInstance)
                 .hasSizeGreaterThan(500);
-        assertThat(happenings)
+        assertThat(traceEvents)
                 .filteredOn(TraceEvent.BecameWritable.class::isInstance)
                 .hasSize(1);
     }
@@ -63,7 +63,7 @@ class StandbyClusterTest {
         assertThat(run(PlannedFault.at(Duration.ofSeconds(3), new Fault.UpstreamReplaced(true)))
                         .violations())
                 .isEmpty();
-        assertThat(happenings)
+        assertThat(traceEvents)
                 .filteredOn(TraceEvent.WalDiscarded.class::isInstance)
                 .hasSize(3);
     }
@@ -73,7 +73,7 @@ class StandbyClusterTest {
         var gone = new PlannedFault(Duration.ofSeconds(3), Duration.ofSeconds(20), new Fault.UpstreamCrashed());
         var away = new PlannedFault(Duration.ofSeconds(30), Duration.ofSeconds(15), new Fault.UpstreamCutOff());
         assertThat(run(gone, away).violations()).isEmpty();
-        assertThat(happenings)
+        assertThat(traceEvents)
                 .filteredOn(traceEvent -> traceEvent instanceof TraceEvent.StreamingBegan began
                         && began.upstream().equals(InstanceId.parse("pg-elsewhere-1")))
                 .hasSize(3);
