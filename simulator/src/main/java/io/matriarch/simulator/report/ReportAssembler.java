@@ -81,7 +81,7 @@ public final class ReportAssembler {
                 tally.faultRows(),
                 tally.worstSeeds(facts.replayCommand()),
                 tally.exclusions(),
-                tally.exemptions(),
+                tally.exemptedInvariants(),
                 tally.coverageReport(),
                 mutants,
                 determinism.stream().findFirst(),

@@ -255,7 +255,7 @@ public final class Tally {
                 .toList();
     }
 
-    synchronized List<Report.ExemptedInvariant> exemptions() {
+    synchronized List<Report.ExemptedInvariant> exemptedInvariants() {
         return exempted.entrySet().stream()
                 .map(entry -> Report.ExemptedInvariant.of(entry.getKey(), entry.getValue()[0], entry.getValue()[1]))
                 .toList();

@@ -92,8 +92,8 @@ public final class Shrinker {
 
     /** First halves are taken out, then quarters, down to single faults. */
     private FaultPlan fewerFaults(FaultPlan failing) {
-        if (!failing.faults().isEmpty() && accept(failing.with(List.of()))) {
-            return failing.with(List.of());
+        if (!failing.faults().isEmpty() && accept(failing.withFaults(List.of()))) {
+            return failing.withFaults(List.of());
         }
         var plan = failing;
         var size = (plan.faults().size() + 1) / 2;
