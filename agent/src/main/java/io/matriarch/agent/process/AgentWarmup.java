@@ -148,8 +148,7 @@ final class AgentWarmup {
     }
 
     private Assignment follow(int epoch, boolean ready) {
-        return new Assignment.Follow(
-                new Epoch(epoch), other, address, state.config().settings().port(), ready, Optional.of(SYSTEM), quorum);
+        return new Assignment.Follow(new Epoch(epoch), other, address, state.config().settings().port(), ready, Optional.of(SYSTEM)).withQuorum(quorum);
     }
 
     private Assignment lead(int epoch) {

@@ -65,7 +65,7 @@ class DelayIT {
                 server.cluster(),
                 server.members().stream()
                         .map(member -> member.instance().equals(server.instance())
-                                ? new Member(member.instance(), member.address(), Optional.of(role), Optional.of(tags))
+                                ? new Member(member.instance(), member.address()).with().declared(Optional.of(role)).tags(Optional.of(tags)).build()
                                 : member)
                         .toList(),
                 server.postgresPassword(),

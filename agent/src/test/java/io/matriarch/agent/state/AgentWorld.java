@@ -220,23 +220,7 @@ public final class AgentWorld {
     /** The same while no failover is to be decided. */
     public static AgentConfig paused() {
         var config = config();
-        return new AgentConfig(
-                config.instance(),
-                config.address(),
-                config.baseDirectory(),
-                config.binDirectory(),
-                config.etcdEndpoints(),
-                config.lease(),
-                config.settings(),
-                config.members(),
-                config.postgresPassword(),
-                config.replicationPassword(),
-                config.rolePasswords(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(true),
-                Optional.empty());
+        return new AgentConfig(config.instance(), config.address(), config.baseDirectory(), config.binDirectory(), config.etcdEndpoints(), config.lease(), config.settings(), config.members(), config.postgresPassword(), config.replicationPassword(), config.rolePasswords()).withPaused(Optional.of(true));
     }
 
     // What tests say

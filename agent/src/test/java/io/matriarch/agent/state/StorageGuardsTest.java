@@ -119,15 +119,7 @@ class StorageGuardsTest {
 
     private static Assignment.Lead leadReserving(int epoch, int timeline) {
         var plain = lead(epoch);
-        return new Assignment.Lead(
-                plain.epoch(),
-                false,
-                plain.system(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(new Timeline(timeline)));
+        return new Assignment.Lead(plain.epoch(), false, plain.system(), Optional.empty(), Optional.empty()).withTimeline(Optional.of(new Timeline(timeline)));
     }
 
     @Test

@@ -45,7 +45,7 @@ import io.matriarch.app.cli.status.ServicesCommand;
 import io.matriarch.app.cli.upgrade.UpgradeCommand;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.CarrierThreads;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.server.Server;
 import io.matriarch.orchestrator.wire.SafeText;
 import io.matriarch.protocol.id.ClusterName;
@@ -118,7 +118,7 @@ public final class Main implements Runnable {
                 new PrintWriter(System.err, true, StandardCharsets.UTF_8),
                 System.getenv(),
                 Ticker.system(),
-                Sleeper.system(),
+                Pause.real(),
                 Terminal.system());
         System.exit(run(shell, args));
     }

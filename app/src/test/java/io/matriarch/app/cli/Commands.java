@@ -2,7 +2,7 @@ package io.matriarch.app.cli;
 
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.List;
@@ -18,7 +18,7 @@ final class Commands {
     /** {@code matriarch} itself, then its subcommands in the order of its help. */
     static List<CommandLine> all() {
         var nowhere = new PrintWriter(Writer.nullWriter());
-        var shell = new Shell(nowhere, nowhere, Map.of(), Ticker.system(), Sleeper.system());
+        var shell = new Shell(nowhere, nowhere, Map.of(), Ticker.system(), Pause.real());
         return withSubcommands(Main.allCommands(shell)).toList();
     }
 

@@ -12,7 +12,7 @@ import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.explain.KeptDefaults;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.orchestrator.testing.Failures;
@@ -295,7 +295,7 @@ class ExplainCommandsTest {
         var err = new StringWriter();
         var environment = Map.of("MATRIARCH_URL", api.url("").toString());
         var exitCode = Main.run(
-                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Sleeper.system()),
+                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real()),
                 args);
         return new Result(exitCode, out.toString(), err.toString());
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -81,7 +81,7 @@ final class HostCommandsTest {
 
     private int matriarch(String... arguments) {
         return Main.run(
-                new Shell(new PrintWriter(out), new PrintWriter(err), Map.of(), Ticker.system(), Sleeper.system()),
+                new Shell(new PrintWriter(out), new PrintWriter(err), Map.of(), Ticker.system(), Pause.real()),
                 arguments);
     }
 }

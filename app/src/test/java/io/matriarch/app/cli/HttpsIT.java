@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.simulator.installation.RealTime;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -138,7 +138,7 @@ final class HttpsIT {
         var output = new StringWriter();
         var environment = Map.of("MATRIARCH_URL", server, "MATRIARCH_TOKEN", TOKEN, "MATRIARCH_CA_FILE", caFile);
         var writer = new PrintWriter(output, true);
-        return Main.run(new Shell(writer, writer, environment, Ticker.system(), Sleeper.system()), arguments) + " "
+        return Main.run(new Shell(writer, writer, environment, Ticker.system(), Pause.real()), arguments) + " "
                 + output;
     }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRegistered;
 import io.matriarch.protocol.id.ClusterName;
@@ -208,7 +208,7 @@ final class InventorySecretsTest {
                 new PrintWriter(err),
                 environment,
                 Ticker.system(),
-                Sleeper.system());
+                Pause.real());
         return new Result(Main.run(shell, arguments), err.toString());
     }
 }

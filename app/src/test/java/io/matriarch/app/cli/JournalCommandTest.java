@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
@@ -151,7 +151,7 @@ final class JournalCommandTest {
         var out = new StringWriter();
         var err = new StringWriter();
         var shell =
-                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Sleeper.system());
+                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real());
         var exitCode = Main.run(
                 shell, Stream.concat(Stream.of("journal"), Stream.of(arguments)).toArray(String[]::new));
         return new Result(exitCode, out.toString(), err.toString());

@@ -8,7 +8,7 @@ import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.OperationStatus;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.protocol.backup.BackupType;
@@ -111,7 +111,7 @@ final class OperationCommandsTest {
         var err = new StringWriter();
         var environment = Map.of("MATRIARCH_URL", api.url("").toString(), "MATRIARCH_TOKEN", token);
         var exitCode = Main.run(
-                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Sleeper.system()),
+                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real()),
                 args);
         return new Result(exitCode, out.toString(), err.toString());
     }

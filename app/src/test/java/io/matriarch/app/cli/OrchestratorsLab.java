@@ -7,7 +7,7 @@ import io.matriarch.app.testing.JournalServers;
 import io.matriarch.app.testing.LabMachine;
 import io.matriarch.app.testing.TestOrchestrator;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.protocol.postgres.Secret;
@@ -211,7 +211,7 @@ final class OrchestratorsLab implements AutoCloseable {
                 new PrintWriter(err, true),
                 Map.of("MATRIARCH_URL", urls, "MATRIARCH_TOKEN", TestOrchestrator.TOKEN),
                 Ticker.system(),
-                Sleeper.system());
+                Pause.real());
         return new Result(Main.run(shell, arguments), out.toString(), err.toString());
     }
 

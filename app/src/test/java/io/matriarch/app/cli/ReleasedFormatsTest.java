@@ -12,7 +12,7 @@ import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.access.TokenText;
 import io.matriarch.persistence.audit.JdbcEventLog;
 import io.matriarch.persistence.journal.JournalConfig;
@@ -211,7 +211,7 @@ final class ReleasedFormatsTest {
     static String run(String... arguments) {
         var text = new StringWriter();
         var writer = new PrintWriter(text);
-        var exitCode = Main.run(new Shell(writer, writer, Map.of(), Ticker.system(), Sleeper.system()), arguments);
+        var exitCode = Main.run(new Shell(writer, writer, Map.of(), Ticker.system(), Pause.real()), arguments);
         assertThat(exitCode).as("%s", text).isZero();
         return text.toString();
     }

@@ -3,7 +3,7 @@ package io.matriarch.app.cli;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.testing.Eventually;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -100,7 +100,7 @@ final class SmallServer implements AutoCloseable {
         var err = new StringWriter();
         var environment = Map.of("MATRIARCH_URL", "http://127.0.0.1:" + port, "MATRIARCH_TOKEN", token);
         var shell =
-                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Sleeper.system());
+                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real());
         return new Result(Main.run(shell, arguments), out.toString(), err.toString());
     }
 

@@ -41,10 +41,6 @@ final class PlansTest {
 
     private static final ClusterCommand REMOVE_THIRD = new ClusterCommand.RemoveInstance(instance(3), false);
 
-    private static PlannedDecision decide(Scene scene, ClusterCommand command) {
-        return decide(scene, CommandRequest.of(command));
-    }
-
     private static PlannedDecision decide(Scene scene, CommandRequest request) {
         var planned = PlannedDecision.of(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), request);
         assertThat(planned.failure()).isEmpty();

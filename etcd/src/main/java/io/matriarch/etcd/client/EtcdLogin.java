@@ -77,8 +77,9 @@ final class EtcdLogin {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a later login must stay
     private synchronized void forget(CompletableFuture<String> login) {
-        if (login.equals(token)) {
+        if (token == login) {
             token = null;
         }
     }

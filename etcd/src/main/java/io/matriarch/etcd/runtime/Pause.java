@@ -2,7 +2,7 @@ package io.matriarch.etcd.runtime;
 
 import java.time.Duration;
 
-/** Waiting, for adapters that have to poll a process or a starting server. */
+/** Waiting, for adapters that poll, the command line and tools; actors use timers. */
 @FunctionalInterface
 public interface Pause {
 

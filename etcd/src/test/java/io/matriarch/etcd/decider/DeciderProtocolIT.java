@@ -100,7 +100,7 @@ final class DeciderProtocolIT {
         var agent = lease();
         var view = call(protocol.acquire(call(protocol.read()), agent, instance(2), scene.now()));
         var report = new MemberReport(
-                1, true, scene.seen().node(instance(3)).report().orElseThrow(), Optional.empty());
+                1, true, scene.observed().node(instance(3)).report().orElseThrow(), Optional.empty());
         var orders = new AgentOrders(
                 new TreeMap<>(Map.of(instance(3), new Assignment.Detach(new Epoch(2)))), new TreeMap<>(), 1);
 

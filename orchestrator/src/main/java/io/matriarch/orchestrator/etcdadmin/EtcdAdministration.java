@@ -4,7 +4,7 @@ import io.matriarch.etcd.admin.EtcdAdmin;
 import io.matriarch.etcd.decider.DeciderKeys;
 import io.matriarch.etcd.lease.ClusterLocation;
 import io.matriarch.etcd.lease.LeaderKeys;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.etcdadmin.EtcdMembership.Member;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSpec;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * @param urls of the group's hosts that answer
  */
-public record EtcdAdministration(List<String> urls, EtcdProbe probe, InstantSource clock, Sleeper sleeper) {
+public record EtcdAdministration(List<String> urls, EtcdProbe probe, InstantSource clock, Pause sleeper) {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -153,7 +153,7 @@ public record EtcdAdministration(List<String> urls, EtcdProbe probe, InstantSour
                 });
             } catch (IOException refused) {
                 last = String.valueOf(refused.getMessage());
-                sleeper.sleep(RETRY);
+                sleeper.pause(RETRY);
             }
         }
         throw new IOException("timed out after %d s: %s".formatted(TIMEOUT.toSeconds(), last));

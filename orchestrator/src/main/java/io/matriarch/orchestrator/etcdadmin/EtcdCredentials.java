@@ -1,6 +1,6 @@
 package io.matriarch.orchestrator.etcdadmin;
 
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.orchestrator.survey.HostSteps;
@@ -29,7 +29,7 @@ public record EtcdCredentials(
             new EtcdCredentials(List.of(), Map.of(), Optional.empty(), List.of(), List.of());
 
     /** Runs once the files are written and etcd has a leader. Returns why it has not completed. */
-    public Optional<Finding> createUsers(Consumer<String> progress, Sleeper sleeper) throws InterruptedException {
+    public Optional<Finding> createUsers(Consumer<String> progress, Pause sleeper) throws InterruptedException {
         try {
             return userSteps.isEmpty() ? Optional.empty() : users.orElseThrow().apply(progress, sleeper);
         } catch (IOException failed) {

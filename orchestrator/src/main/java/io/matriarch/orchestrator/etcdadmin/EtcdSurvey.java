@@ -3,7 +3,7 @@ package io.matriarch.orchestrator.etcdadmin;
 import io.matriarch.etcd.admin.EtcdChoice;
 import io.matriarch.etcd.admin.LoginFiles;
 import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.survey.CertificateChecks;
 import io.matriarch.orchestrator.survey.CertificateChecks.Named;
 import io.matriarch.orchestrator.survey.Finding;
@@ -69,7 +69,7 @@ public record EtcdSurvey(Installation installation, Topology topology) {
     }
 
     /** For the only group of an inventory; empty if the certificates for it are unreadable. */
-    public Optional<EtcdAdministration> administration(InstantSource clock, Sleeper sleeper) {
+    public Optional<EtcdAdministration> administration(InstantSource clock, Pause sleeper) {
         var group = groups().getFirst();
         var answering = group.statuses().stream()
                 .filter(EtcdStatus.Answering.class::isInstance)

@@ -2,7 +2,7 @@ package io.matriarch.orchestrator.etcdadmin;
 
 import io.matriarch.etcd.admin.ClusterLogin;
 import io.matriarch.etcd.admin.LoginFiles;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.survey.Finding;
 import io.matriarch.orchestrator.survey.HostFindings;
 import io.matriarch.protocol.postgres.Secret;
@@ -71,7 +71,7 @@ record EtcdUsers(
      * A user gets its role last, and authentication follows all users, so the next run completes an interrupted one. Returns the refusal, if
      * there is one, without changing anything.
      */
-    Optional<Finding> apply(Consumer<String> progress, Sleeper sleeper) throws IOException, InterruptedException {
+    Optional<Finding> apply(Consumer<String> progress, Pause sleeper) throws IOException, InterruptedException {
         var missing = missing();
         if (missing.refusal().isPresent()) {
             return missing.refusal();
@@ -82,19 +82,19 @@ record EtcdUsers(
                 progress.accept(user.description());
                 var isPatronictl = user.name().equals(PATRONICTL);
                 etcd.addRole(user.name());
-                sleeper.sleep(pause);
+                sleeper.pause(pause);
                 for (var prefix : user.prefixes()) {
                     etcd.permit(user.name(), prefix, !isPatronictl);
-                    sleeper.sleep(pause);
+                    sleeper.pause(pause);
                 }
                 if (isPatronictl) {
                     etcd.addUser(user.name(), patronictlPassword);
                 } else {
                     etcd.addUser(user.name());
                 }
-                sleeper.sleep(pause);
+                sleeper.pause(pause);
                 etcd.grantOwnRole(user.name());
-                sleeper.sleep(pause);
+                sleeper.pause(pause);
             }
             if (enables(missing.authenticates())) {
                 progress.accept(ENABLE);

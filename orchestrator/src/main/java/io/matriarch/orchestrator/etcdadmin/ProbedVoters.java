@@ -3,7 +3,7 @@ package io.matriarch.orchestrator.etcdadmin;
 import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.etcd.client.EtcdConnection;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.host.EtcdVoters;
 import io.matriarch.orchestrator.survey.Parallel;
 import io.matriarch.protocol.id.NodeAddress;
@@ -44,7 +44,7 @@ public final class ProbedVoters implements EtcdVoters {
     private final Function<ClusterState, EtcdConnection> connections;
     private final InstanceAddresses addresses;
     private final InstantSource clock;
-    private final Sleeper sleeper;
+    private final Pause sleeper;
 
     /** The instance's address under which a member was last reported, by the member's URL. */
     private final Map<String, String> hosts = new ConcurrentHashMap<>();
@@ -53,7 +53,7 @@ public final class ProbedVoters implements EtcdVoters {
             Function<ClusterState, EtcdConnection> connections,
             InstanceAddresses addresses,
             InstantSource clock,
-            Sleeper sleeper) {
+            Pause sleeper) {
         this.connections = connections;
         this.addresses = addresses;
         this.clock = clock;

@@ -4,7 +4,7 @@ import static io.matriarch.orchestrator.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.etcd.admin.LoginFiles;
 import io.matriarch.etcd.runtime.SecureRandoms;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.etcdadmin.EtcdAdministration;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificateSurvey;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates;
@@ -80,7 +80,7 @@ public final class Prepare {
             boolean acceptNewHostKeys,
             Consumer<String> progress,
             InstantSource clock,
-            Sleeper sleeper) {}
+            Pause sleeper) {}
 
     /**
      * @param steps how many were planned
@@ -463,7 +463,7 @@ public final class Prepare {
         while (request.clock().instant().isBefore(deadline)
                 && !survey.statuses().stream()
                         .allMatch(status -> status instanceof EtcdStatus.Answering member && member.hasLeader())) {
-            request.sleeper().sleep(Duration.ofMillis(500));
+            request.sleeper().pause(Duration.ofMillis(500));
         }
     }
 

@@ -16,7 +16,6 @@ import io.matriarch.etcd.runtime.HostAliases;
 import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.etcd.runtime.RandomIds;
 import io.matriarch.etcd.runtime.SecureRandoms;
-import io.matriarch.etcd.runtime.Sleeper;
 import io.matriarch.orchestrator.cluster.ClusterDependencies;
 import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.dns.OrchestratorTargets;
@@ -201,7 +200,7 @@ public final class Orchestrator implements AutoCloseable {
                 new InstanceAddresses(
                         programs::addresses, new HostAliases(InetAddress::getAllByName), InstantSource.system()),
                 InstantSource.system(),
-                Sleeper.system());
+                Pause.real());
         var access = new HostAccess(programs, voters, new Semaphore(0));
         keep(new HostCoordinator(
                 clusters,

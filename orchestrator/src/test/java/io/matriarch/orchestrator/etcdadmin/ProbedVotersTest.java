@@ -7,7 +7,7 @@ import io.matriarch.core.host.EtcdHosts;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.etcd.client.EtcdConnection;
 import io.matriarch.etcd.runtime.HostAliases;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.protocol.etcd.EtcdAccess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +37,7 @@ final class ProbedVotersTest {
                     host -> Optional.of(host.address().equals("10.10.10.12") ? List.of("127.0.0.1") : List.of()),
                     new HostAliases(InetAddress::getAllByName),
                     InstantSource.system());
-            var voters = new ProbedVoters(_ -> etcd, addresses, InstantSource.system(), Sleeper.system());
+            var voters = new ProbedVoters(_ -> etcd, addresses, InstantSource.system(), Pause.real());
 
             var found = voters.of(List.of(Scene.aCluster().state())).getFirst();
 

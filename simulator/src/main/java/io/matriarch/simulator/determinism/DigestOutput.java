@@ -29,7 +29,7 @@ public final class DigestOutput {
     }
 
     /** A line for everything that happens in one trial. */
-    public static void happenings(
+    public static void traceEvents(
             TrialRunner runner, TrialSettings settings, FaultPlan plan, long seed, PrintWriter out) {
         runner.run(
                 settings,

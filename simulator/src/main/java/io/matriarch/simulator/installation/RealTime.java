@@ -1,19 +1,19 @@
 package io.matriarch.simulator.installation;
 
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 
 /** The wall clock, the monotonic clock, and sleeping. */
-public record RealTime(InstantSource clock, Ticker ticker, Sleeper sleeper) {
+public record RealTime(InstantSource clock, Ticker ticker, Pause sleeper) {
 
     private static final Duration POLL = Duration.ofMillis(20);
 
     public static RealTime real() {
-        return new RealTime(InstantSource.system(), Ticker.system(), Sleeper.system());
+        return new RealTime(InstantSource.system(), Ticker.system(), Pause.real());
     }
 
     /** The present time on both clocks, for converting between them. */
@@ -34,7 +34,7 @@ public record RealTime(InstantSource clock, Ticker ticker, Sleeper sleeper) {
     }
 
     public void sleep(Duration duration) throws InterruptedException {
-        sleeper.sleep(duration);
+        sleeper.pause(duration);
     }
 
     /**

@@ -234,7 +234,7 @@ public final class Lab implements AutoCloseable {
             return cluster.rows().size() == hosts.size()
                     && cluster.operations().isEmpty()
                     && cluster.suspectedSince().isEmpty()
-                    && cluster.rows().stream().allMatch(row -> row.isWell());
+                    && cluster.rows().stream().allMatch(row -> row.isHealthy());
         } catch (InstallationFailure noAnswer) {
             return false;
         }

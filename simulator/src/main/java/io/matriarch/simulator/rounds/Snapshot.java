@@ -45,7 +45,7 @@ record Snapshot(ClusterBody cluster, List<Running> operations) {
                                         .map(" and waits for %s"::formatted)
                                         .orElse(""))));
         cluster.rows().stream()
-                .filter(row -> !row.isWell()
+                .filter(row -> !row.isHealthy()
                         && !(hasUnconfirmedUpgrade()
                                 && row.instance().equals(fallback)
                                 && row.state().equals("stopped")))

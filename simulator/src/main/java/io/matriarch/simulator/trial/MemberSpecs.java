@@ -26,7 +26,7 @@ final class MemberSpecs {
     private static final PatroniTags ONLY_FOLLOWS = tags(true, true, Optional.empty(), 3);
     private static final PatroniTags PREFERRED = tags(false, false, Optional.empty(), 2);
     private static final PatroniTags COPIED =
-            new PatroniTags(false, false, false, true, Optional.empty(), Optional.empty(), Optional.empty());
+            new PatroniTags(false, false, false, true, Optional.empty());
 
     private MemberSpecs() {}
 
@@ -44,20 +44,16 @@ final class MemberSpecs {
                 members.add(
                         switch (randomSource.nextInt(3)) {
                             case 0 -> new InstanceSpec(id, address, DeclaredRole.OFFLINE);
-                            case 1 -> new InstanceSpec(id, address, DeclaredRole.REPLICA, tagged(NEVER_LEADS));
+                            case 1 -> new InstanceSpec(id, address, DeclaredRole.REPLICA).withTags(tagged(NEVER_LEADS));
                             default -> {
                                 var tags =
                                         between.nextBoolean() ? tags(true, true, Optional.of(relay), 3) : ONLY_FOLLOWS;
-                                yield new InstanceSpec(id, address, DeclaredRole.REPLICA, tagged(tags));
+                                yield new InstanceSpec(id, address, DeclaredRole.REPLICA).withTags(tagged(tags));
                             }
                         });
             } else {
                 var copied = plan.offline() > 0 && id.equals(relay) && seq != preferred && between.nextBoolean();
-                members.add(new InstanceSpec(
-                        id,
-                        address,
-                        seq == 1 ? DeclaredRole.PRIMARY : DeclaredRole.REPLICA,
-                        seq == preferred ? tagged(PREFERRED) : copied ? tagged(COPIED) : Optional.empty()));
+                members.add(new InstanceSpec(id, address, seq == 1 ? DeclaredRole.PRIMARY : DeclaredRole.REPLICA).withTags(seq == preferred ? tagged(PREFERRED) : copied ? tagged(COPIED) : Optional.empty()));
             }
         }
         return members.stream().map(plan.sync()::tag).map(plan.zones()::place).toList();
@@ -65,8 +61,7 @@ final class MemberSpecs {
 
     private static PatroniTags tags(
             boolean nofailover, boolean nosync, Optional<InstanceId> replicatefrom, int priority) {
-        return new PatroniTags(
-                nofailover, false, nosync, false, replicatefrom, Optional.of(priority), Optional.empty());
+        return new PatroniTags(nofailover, false, nosync, false, replicatefrom).withPriority(Optional.of(priority));
     }
 
     private static Optional<InstanceTags> tagged(PatroniTags tags) {

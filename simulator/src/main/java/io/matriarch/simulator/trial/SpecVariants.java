@@ -15,7 +15,7 @@ final class SpecVariants {
 
     static InstanceSpec onlyReading(InstanceSpec before) {
         var tags = new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(ONLY_READS));
-        return new InstanceSpec(before.id(), before.address(), before.role(), Optional.of(tags));
+        return new InstanceSpec(before.id(), before.address(), before.role()).withTags(Optional.of(tags));
     }
 
     static InstanceSpec delayed(InstanceSpec before) {
@@ -25,6 +25,6 @@ final class SpecVariants {
     static InstanceSpec preferredByReaders(InstanceSpec spec) {
         var patroni = spec.tags().flatMap(InstanceTags::patroni);
         var tags = new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT + 1, patroni);
-        return new InstanceSpec(spec.id(), spec.address(), spec.role(), Optional.of(tags));
+        return new InstanceSpec(spec.id(), spec.address(), spec.role()).withTags(Optional.of(tags));
     }
 }

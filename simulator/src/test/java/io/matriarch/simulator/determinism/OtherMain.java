@@ -30,7 +30,7 @@ final class OtherMain {
         switch (arguments[1]) {
             case "digests" -> DigestOutput.digests(trials(whim), Seeds.parse(arguments[2]), out);
             case "happenings" ->
-                DigestOutput.happenings(runner(whim), SETTINGS, PLAN, Long.parseLong(arguments[2]), out);
+                DigestOutput.traceEvents(runner(whim), SETTINGS, PLAN, Long.parseLong(arguments[2]), out);
             default -> throw new IllegalArgumentException("neither digests nor happenings");
         }
     }

@@ -24,7 +24,7 @@ class VirtualLeaderWatchTest {
         var held = world.taken(world.first, 1);
         world.pass(SOON);
         assertThat(world.told.getLast())
-                .isEqualTo(new LeaderKey.Held("pg-test-1", new Epoch(1), 2, Optional.empty(), 2));
+                .isEqualTo(new LeaderKey.Held("pg-test-1", new Epoch(1), 2, Optional.empty()).withAffirmedAt(2));
 
         world.release(world.first, held);
         world.pass(SOON);

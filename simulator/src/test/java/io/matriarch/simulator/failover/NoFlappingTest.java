@@ -45,14 +45,7 @@ class NoFlappingTest {
 
     @Test
     void aLeaderMayComeBackForOtherParameters() {
-        var back = new SwitchoverStarted(
-                new OperationId("op-9"),
-                new Epoch(4),
-                B,
-                A,
-                List.of(),
-                Optional.of("max_connections"),
-                VirtualTime.START);
+        var back = new SwitchoverStarted(new OperationId("op-9"), new Epoch(4), B, A, List.of(), VirtualTime.START).withReason(Optional.of("max_connections"));
         HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.ParametersChanged())
                 .ends()

@@ -7,7 +7,7 @@ import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.HostAliases;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.inventory.InventoryParser;
 import io.matriarch.orchestrator.inventory.InventoryReading;
 import io.matriarch.orchestrator.survey.HostCommandOptions;
@@ -63,7 +63,7 @@ public final class HostOptions {
 
     public Shell shell() {
         var line = command.commandLine();
-        return new Shell(line.getOut(), line.getErr(), System.getenv(), Ticker.system(), Sleeper.system());
+        return new Shell(line.getOut(), line.getErr(), System.getenv(), Ticker.system(), Pause.real());
     }
 
     /** @throws CliFailure with every error of an invalid inventory */

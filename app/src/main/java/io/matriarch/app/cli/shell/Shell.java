@@ -1,7 +1,7 @@
 package io.matriarch.app.cli.shell;
 
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
@@ -13,11 +13,11 @@ public record Shell(
         PrintWriter err,
         Map<String, String> environment,
         Ticker ticker,
-        Sleeper sleeper,
+        Pause sleeper,
         Terminal terminal) {
 
     /** Without a terminal. */
-    public Shell(PrintWriter out, PrintWriter err, Map<String, String> environment, Ticker ticker, Sleeper sleeper) {
+    public Shell(PrintWriter out, PrintWriter err, Map<String, String> environment, Ticker ticker, Pause sleeper) {
         this(out, err, environment, ticker, sleeper, Terminal.NONE);
     }
 
@@ -54,7 +54,7 @@ public record Shell(
     /** Waits; an interruption ends the command. */
     public void rest(Duration duration) {
         try {
-            sleeper.sleep(duration);
+            sleeper.pause(duration);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw CliFailure.failed("interrupted");

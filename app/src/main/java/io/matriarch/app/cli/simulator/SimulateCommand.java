@@ -252,7 +252,7 @@ public final class SimulateCommand implements Subcommand, Callable<Integer> {
         if (replay != null) {
             var seed = seed("--replay", replay);
             try (var runner = laboratory.get().runners().get()) {
-                DigestOutput.happenings(
+                DigestOutput.traceEvents(
                         runner, setup.settings(), setup.settings().draw(setup.profile(), seed), seed, out);
             }
             return Outcome.PASSED.exitCode();

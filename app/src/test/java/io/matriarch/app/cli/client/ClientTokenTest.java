@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.time.Ticker;
-import io.matriarch.etcd.runtime.Sleeper;
+import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.orchestrator.config.ConfigLoader;
 import io.matriarch.orchestrator.config.ConfigReading;
 import io.matriarch.orchestrator.config.ConfigWarnings;
@@ -65,7 +65,7 @@ class ClientTokenTest {
 
     private Optional<String> find(String url, Path packaged) {
         var nowhere = new PrintWriter(Writer.nullWriter());
-        var shell = new Shell(nowhere, nowhere, environment, Ticker.system(), Sleeper.system());
+        var shell = new Shell(nowhere, nowhere, environment, Ticker.system(), Pause.real());
         return ClientToken.find(shell, List.of(URI.create(url)), packaged);
     }
 }
