@@ -106,7 +106,8 @@ public record DiscardRule(
     private boolean knowsLastStart(DiscardableWal discardable) {
         return grounds.last()
                 .flatMap(LastLeader::unconfirmedFrom)
-                .map(start -> discardable.from(ours.history().current())
+                .map(start -> discardable
+                        .from(ours.history().current())
                         .filter(from -> !start.isAtLeast(from))
                         .isPresent())
                 .orElse(true);

@@ -296,9 +296,7 @@ public interface PostgresServer extends AutoCloseable {
                 Lsn checkpoint,
                 int version,
                 Optional<OperationId> restoredBy)
-                implements DataDirectory {
-
-        }
+                implements DataDirectory {}
     }
 
     /** The progress of a long task. */

@@ -336,7 +336,6 @@ final class AgentProcess {
                         why.map(reason -> "cannot bind the REST port %d: %s".formatted(port, reason)));
     }
 
-    /** The warm-up has the lowest priority, so that it delays no real work. */
     private void awaitLeaseAndWarmUp() {
         try {
             var _ = resumed.await(LEASE_FIRST.toMillis(), TimeUnit.MILLISECONDS);
@@ -344,14 +343,10 @@ final class AgentProcess {
             Thread.currentThread().interrupt();
             return;
         }
-        var warmup = Thread.ofPlatform()
-                .name("rehearsal")
-                .daemon()
-                .priority(Thread.MIN_PRIORITY)
-                .unstarted(() -> {
-                    AgentWarmup.run(config, true);
-                    AgentWarmup.run(config, false);
-                });
+        var warmup = Thread.ofPlatform().name("rehearsal").daemon().unstarted(() -> {
+            AgentWarmup.run(config, true);
+            AgentWarmup.run(config, false);
+        });
         warmup.start();
     }
 

@@ -148,7 +148,14 @@ final class AgentWarmup {
     }
 
     private Assignment follow(int epoch, boolean ready) {
-        return new Assignment.Follow(new Epoch(epoch), other, address, state.config().settings().port(), ready, Optional.of(SYSTEM)).withQuorum(quorum);
+        return new Assignment.Follow(
+                        new Epoch(epoch),
+                        other,
+                        address,
+                        state.config().settings().port(),
+                        ready,
+                        Optional.of(SYSTEM))
+                .withQuorum(quorum);
     }
 
     private Assignment lead(int epoch) {
@@ -257,7 +264,8 @@ final class AgentWarmup {
 
     private DataDirectory directory() {
         var isStandby = running.filter(role -> role == ServerRole.STANDBY).isPresent();
-        return new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), isStandby, running.isEmpty(), END, 15, Optional.empty());
+        return new DataDirectory.Present(
+                SYSTEM, new Timeline(1), new Timeline(1), isStandby, running.isEmpty(), END, 15, Optional.empty());
     }
 
     private PostgresReport report() {

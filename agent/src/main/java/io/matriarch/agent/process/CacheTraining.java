@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The run from which {@code scripts/agent-cache} records the AOT cache: an agent without an assignment or sidecars, whose etcd never answers.
@@ -50,8 +51,23 @@ final class CacheTraining {
     private static final Duration RUN = Duration.ofSeconds(2);
 
     /** What only a running PostgreSQL, an etcd that answers or a decision would load. */
+    static final List<String> PRELOADED_PACKAGES = Stream.of(
+                    "agent",
+                    "core/failover",
+                    "core/observation",
+                    "etcd/admin",
+                    "etcd/client",
+                    "etcd/decider",
+                    "etcd/lease",
+                    "etcd/move",
+                    "etcd/vip",
+                    "etcd/watch")
+            .map("io/matriarch/"::concat)
+            .toList();
+
     private static final Pattern PRELOADED = Pattern.compile(
-            "((?:io/matriarch/(?:agent|lease|failover)|org/postgresql/(?:core|jdbc|shaded))/[\\w/$]+|io/etcd/jetcd/api/(?:Lease|Watch|Txn|Range|Put|Response|KeyValue)[\\w$]*)\\.class");
+            "((?:" + String.join("|", PRELOADED_PACKAGES)
+                    + "|org/postgresql/(?:core|jdbc|shaded))/[\\w/$]+|io/etcd/jetcd/api/(?:Lease|Watch|Txn|Range|Put|Response|KeyValue)[\\w$]*)\\.class");
 
     private CacheTraining() {}
 

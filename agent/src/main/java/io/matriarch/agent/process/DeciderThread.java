@@ -142,11 +142,7 @@ final class DeciderThread implements DeciderHost, AutoCloseable {
         if (input instanceof Input.ChannelOpened && !warm) {
             // Only now that no orchestrator decides: most agents never need this memory.
             warm = true;
-            Thread.ofPlatform()
-                    .name("decider-warmup")
-                    .daemon()
-                    .priority(Thread.MIN_PRIORITY)
-                    .start(DeciderWarmup::run);
+            Thread.ofPlatform().name("decider-warmup").daemon().start(DeciderWarmup::run);
         }
         inputs.accept(input);
     }

@@ -65,7 +65,8 @@ final class ServerWorker {
             case ServerWork.AssessDiscard(var upstream, var grounds) ->
                 new WorkResult.Assessed(storage.assess(upstream, grounds));
             case ServerWork.QuarantineWal(var wal) -> plain(storage.quarantine(wal));
-            case ServerWork.PublishGivenUp(var timeline, var discardable) -> plain(storage.publish(timeline, discardable));
+            case ServerWork.PublishGivenUp(var timeline, var discardable) ->
+                plain(storage.publish(timeline, discardable));
             case ServerWork.RelayGivenUp(var timeline, var source) -> plain(storage.relay(timeline, source));
         };
     }

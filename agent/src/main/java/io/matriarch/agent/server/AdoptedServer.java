@@ -1,9 +1,9 @@
 package io.matriarch.agent.server;
 
-import io.matriarch.agent.extension.ExtensionSupply;
 import io.matriarch.agent.catalog.CatalogSync;
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
+import io.matriarch.agent.extension.ExtensionSupply;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -45,7 +45,8 @@ public final class AdoptedServer implements AutoCloseable {
         this.settings = settings;
         files = new ServerFiles(account);
         sql = new Sql(() -> Sql.Target.superuser(home, settings), waiting.ticker());
-        server = new LocalPostgres(home, settings, account, ExtensionSupply.NONE, waiting.ticker(), waiting.pause(), clock);
+        server = new LocalPostgres(
+                home, settings, account, ExtensionSupply.NONE, waiting.ticker(), waiting.pause(), clock);
         saved = InheritedConfiguration.directory(home);
     }
 

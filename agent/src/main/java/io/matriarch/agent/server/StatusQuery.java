@@ -245,7 +245,21 @@ final class StatusQuery {
     }
 
     private static PostgresReport report(Row row, List<StandbyLink> standbys) {
-        return new PostgresReport(ServerState.RUNNING, Optional.of(row.standby() ? ServerRole.STANDBY : ServerRole.PRIMARY), Optional.of(row.system()), row.timeline(), row.position(), row.replayed(), row.upstream(), standbys, Optional.of(row.version()), Optional.empty()).with().supplies(row.supplies()).replay(row.replay()).build();
+        return new PostgresReport(
+                        ServerState.RUNNING,
+                        Optional.of(row.standby() ? ServerRole.STANDBY : ServerRole.PRIMARY),
+                        Optional.of(row.system()),
+                        row.timeline(),
+                        row.position(),
+                        row.replayed(),
+                        row.upstream(),
+                        standbys,
+                        Optional.of(row.version()),
+                        Optional.empty())
+                .with()
+                .supplies(row.supplies())
+                .replay(row.replay())
+                .build();
     }
 
     private Upstream upstream(ResultSet result) throws SQLException {

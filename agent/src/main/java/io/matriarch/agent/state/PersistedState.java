@@ -40,8 +40,14 @@ public record PersistedState(
         implements PersistedStateBuilder.With {
 
     /** A new agent's. */
-    public static final PersistedState NONE =
-            new PersistedState(Epoch.NONE, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+    public static final PersistedState NONE = new PersistedState(
+            Epoch.NONE,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
 
     private static final int MOST_OUTCOMES = 32;
 

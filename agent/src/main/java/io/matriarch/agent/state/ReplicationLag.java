@@ -1,7 +1,7 @@
 package io.matriarch.agent.state;
 
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 
 /**
@@ -20,7 +20,8 @@ public record ReplicationLag(
         Optional<Boolean> recorded,
         Optional<Long> exposedSince,
         long recordNotBefore,
-        long holdNotBefore) implements ReplicationLagBuilder.With {
+        long holdNotBefore)
+        implements ReplicationLagBuilder.With {
 
     /**
      * One comparison of the positions in a {@code PostgresReport}.

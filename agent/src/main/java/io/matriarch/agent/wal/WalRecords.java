@@ -146,7 +146,8 @@ public final class WalRecords {
         var offset = (int) (start % WalEnd.PAGE_BYTES);
         var restOfPage = WalEnd.PAGE_BYTES - offset;
         if (first.isEmpty()
-                || (restOfPage >= INFO && !mayFollow(first.get().bytes().getLong(offset + PREVIOUS), start, previous))) {
+                || (restOfPage >= INFO
+                        && !mayFollow(first.get().bytes().getLong(offset + PREVIOUS), start, previous))) {
             return Optional.empty();
         }
         var split = Optional.<Long>empty();

@@ -37,11 +37,7 @@ public final class FenceWatch implements AutoCloseable {
         this.ticker = ticker;
         this.fired = fired;
         startedNanos = ticker.nanos();
-        thread = Thread.ofPlatform()
-                .name("fence")
-                .daemon(true)
-                .priority(Thread.MAX_PRIORITY)
-                .start(this::watch);
+        thread = Thread.ofPlatform().name("fence").daemon(true).start(this::watch);
     }
 
     /** Until when the server may accept writes; empty when it cannot. */

@@ -71,7 +71,12 @@ class BackrestFilesTest {
     @Test
     void aBucketIsOpenedWithItsSecrets() {
         var secrets = new BackupSecrets(Optional.of(new Secret("S3User.Backup")), Optional.of(new Secret("a = #b")));
-        var backups = new BackupSpec(Optional.empty(), 14, true).with().s3(Optional.of(BUCKET)).bundles(Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.empty()))).cipherRevision(Optional.of(3)).build();
+        var backups = new BackupSpec(Optional.empty(), 14, true)
+                .with()
+                .s3(Optional.of(BUCKET))
+                .bundles(Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.empty())))
+                .cipherRevision(Optional.of(3))
+                .build();
         assertThat(files.render(settings(secrets), backups, SOCKETS).lines())
                 .contains(
                         "repo1-type=s3",

@@ -65,7 +65,11 @@ class DelayIT {
                 server.cluster(),
                 server.members().stream()
                         .map(member -> member.instance().equals(server.instance())
-                                ? new Member(member.instance(), member.address()).with().declared(Optional.of(role)).tags(Optional.of(tags)).build()
+                                ? new Member(member.instance(), member.address())
+                                        .with()
+                                        .declared(Optional.of(role))
+                                        .tags(Optional.of(tags))
+                                        .build()
                                 : member)
                         .toList(),
                 server.postgresPassword(),

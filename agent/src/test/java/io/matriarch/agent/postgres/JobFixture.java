@@ -41,7 +41,11 @@ import java.util.stream.Stream;
 public final class JobFixture implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final BackupSpec ENCRYPTED = new BackupSpec(Optional.empty(), 2, false).with().bundles(Optional.of(new BundleSpec(Optional.of(65_536L), Optional.empty()))).cipherRevision(Optional.of(1)).build();
+    private static final BackupSpec ENCRYPTED = new BackupSpec(Optional.empty(), 2, false)
+            .with()
+            .bundles(Optional.of(new BundleSpec(Optional.of(65_536L), Optional.empty())))
+            .cipherRevision(Optional.of(1))
+            .build();
 
     final LocalServers herd = LocalServers.of(
             1,

@@ -313,7 +313,14 @@ class AgentIT {
         var one = leader();
         var system = system(one);
         var two = agents.get(2).start();
-        var counted = new Assignment.Follow(new Epoch(1), one.config.instance(), one.config.address(), one.config.settings().port(), true, Optional.of(system)).withQuorum(true);
+        var counted = new Assignment.Follow(
+                        new Epoch(1),
+                        one.config.instance(),
+                        one.config.address(),
+                        one.config.settings().port(),
+                        true,
+                        Optional.of(system))
+                .withQuorum(true);
         two.channel().say(new ToAgent.Assign(counted));
         two.channel().awaitReport(LIMIT, AgentIT::streams);
         var standbys = StandbySet.of(List.of(two.config.instance()));
@@ -410,7 +417,9 @@ class AgentIT {
         var copy = agents.copying(one, 2).start();
         var outside = copy.config.settings().databaseSettings().upstream();
         copy.channel()
-                .say(new ToAgent.Assign(new Assignment.Lead(new Epoch(1), true, Optional.empty(), Optional.empty(), Optional.empty()).withUpstream(outside)));
+                .say(new ToAgent.Assign(
+                        new Assignment.Lead(new Epoch(1), true, Optional.empty(), Optional.empty(), Optional.empty())
+                                .withUpstream(outside)));
         copy.channel().awaitReport(LIMIT, report -> report.holdsKeyAsStandby() && streams(report));
         assertThat(copy.accepts("SELECT * FROM t")).isTrue();
         assertThat(copy.accepts("INSERT INTO t VALUES (1)")).isFalse();

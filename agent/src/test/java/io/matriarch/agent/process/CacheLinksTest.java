@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.ArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CacheLinksTest {
@@ -21,7 +22,7 @@ class CacheLinksTest {
                 .importPackages("io.matriarch");
         files.removeIf(file -> file.contains("/test-classes/") || file.contains("-tests.jar"));
 
-        assertThat(CacheLinks.PREFIXES)
+        assertThat(Stream.concat(CacheLinks.PREFIXES.stream(), CacheTraining.PRELOADED_PACKAGES.stream()))
                 .isNotEmpty()
                 .allMatch(prefix ->
                         files.stream().anyMatch(Pattern.compile(prefix).asPredicate()));

@@ -64,7 +64,8 @@ public final class FakePostgres implements PostgresServer {
     }
 
     private static DataDirectory directory(boolean standby) {
-        return new DataDirectory.Present(AgentWorld.SYSTEM, new Timeline(1), new Timeline(1), standby, true, new Lsn(1), 15, Optional.empty());
+        return new DataDirectory.Present(
+                AgentWorld.SYSTEM, new Timeline(1), new Timeline(1), standby, true, new Lsn(1), 15, Optional.empty());
     }
 
     @Override

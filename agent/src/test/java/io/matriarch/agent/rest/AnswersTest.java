@@ -63,7 +63,8 @@ public class AnswersTest {
                 Timings.of(Duration.ofSeconds(30)).lease(),
                 ClusterSettings.defaults(),
                 List.of(
-                        new Member(SELF, ADDRESS).withTags(Optional.of(new InstanceTags(false, 100, Optional.of(tags)))),
+                        new Member(SELF, ADDRESS)
+                                .withTags(Optional.of(new InstanceTags(false, 100, Optional.of(tags)))),
                         new Member(InstanceId.parse("pg-test-2"), new NodeAddress("10.10.10.12"))),
                 new Secret("a"),
                 new Secret("b"),
@@ -508,7 +509,24 @@ public class AnswersTest {
     void thatNoFailoverIsDecidedIsToldWhereverPatroniTellsIt() {
         var usual = leader();
         var config = usual.config();
-        var paused = new AgentConfig(config.instance(), config.address(), config.baseDirectory(), config.binDirectory(), config.etcdEndpoints(), config.lease(), config.settings(), config.members(), config.postgresPassword(), config.replicationPassword(), config.rolePasswords()).with().backupSecrets(config.backupSecrets()).baselines(config.baselines()).former(config.former()).paused(Optional.of(true)).build();
+        var paused = new AgentConfig(
+                        config.instance(),
+                        config.address(),
+                        config.baseDirectory(),
+                        config.binDirectory(),
+                        config.etcdEndpoints(),
+                        config.lease(),
+                        config.settings(),
+                        config.members(),
+                        config.postgresPassword(),
+                        config.replicationPassword(),
+                        config.rolePasswords())
+                .with()
+                .backupSecrets(config.backupSecrets())
+                .baselines(config.baselines())
+                .former(config.former())
+                .paused(Optional.of(true))
+                .build();
         var seen = new Snapshot(
                 usual.report(),
                 paused,

@@ -146,7 +146,8 @@ class Patroni4AnswersTest {
                 Timings.of(settings).lease(),
                 new MemberNames(new TreeMap<>(Map.of(SELF, "pgnode01", OTHER, "pgnode02"))).declaredIn(settings),
                 List.of(
-                        new Member(SELF, address).withTags(Optional.of(new InstanceTags(false, 100, Optional.of(tags)))),
+                        new Member(SELF, address)
+                                .withTags(Optional.of(new InstanceTags(false, 100, Optional.of(tags)))),
                         new Member(OTHER, new NodeAddress("10.10.10.11"))),
                 new Secret("a"),
                 new Secret("b"),

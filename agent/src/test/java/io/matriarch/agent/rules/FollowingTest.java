@@ -340,7 +340,14 @@ class FollowingTest {
 
     /** It streams from the leader of epoch 1, which counts it. */
     private static AgentWorld counted() {
-        var first = new Assignment.Follow(new Epoch(1), new InstanceId(AgentWorld.OTHER.cluster(), 3), new NodeAddress("10.0.0.3"), 5432, true, Optional.of(AgentWorld.SYSTEM)).withQuorum(true);
+        var first = new Assignment.Follow(
+                        new Epoch(1),
+                        new InstanceId(AgentWorld.OTHER.cluster(), 3),
+                        new NodeAddress("10.0.0.3"),
+                        5432,
+                        true,
+                        Optional.of(AgentWorld.SYSTEM))
+                .withQuorum(true);
         return new AgentWorld()
                 .runningStandby()
                 .attached()
@@ -351,7 +358,14 @@ class FollowingTest {
 
     /** Of a leader that counts acknowledgements. */
     private static Assignment.Follow counted(boolean ready) {
-        return new Assignment.Follow(new Epoch(2), AgentWorld.OTHER, AgentWorld.OTHER_ADDRESS, 5432, ready, Optional.of(AgentWorld.SYSTEM)).withQuorum(true);
+        return new Assignment.Follow(
+                        new Epoch(2),
+                        AgentWorld.OTHER,
+                        AgentWorld.OTHER_ADDRESS,
+                        5432,
+                        ready,
+                        Optional.of(AgentWorld.SYSTEM))
+                .withQuorum(true);
     }
 
     private static AgentWorld standbyOfAnother() {
@@ -543,7 +557,13 @@ class FollowingTest {
     }
 
     private static Assignment followThird(int epoch) {
-        return new Assignment.Follow(new Epoch(epoch), new InstanceId(AgentWorld.OTHER.cluster(), 3), new NodeAddress("10.0.0.3"), 5432, true, Optional.of(AgentWorld.SYSTEM));
+        return new Assignment.Follow(
+                new Epoch(epoch),
+                new InstanceId(AgentWorld.OTHER.cluster(), 3),
+                new NodeAddress("10.0.0.3"),
+                5432,
+                true,
+                Optional.of(AgentWorld.SYSTEM));
     }
 
     /** The last leader may be well, and this one only be to relieve it. */

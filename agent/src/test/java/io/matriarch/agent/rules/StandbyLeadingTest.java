@@ -36,7 +36,13 @@ public class StandbyLeadingTest {
     private static final UpstreamSpec OUTSIDE = new UpstreamSpec(new NodeAddress("10.9.9.9"), 5436);
 
     private static Assignment leadStandbys(long epoch, boolean first) {
-        return new Assignment.Lead(new Epoch(epoch), first, first ? Optional.empty() : Optional.of(AgentWorld.SYSTEM), Optional.empty(), Optional.empty()).withUpstream(Optional.of(OUTSIDE));
+        return new Assignment.Lead(
+                        new Epoch(epoch),
+                        first,
+                        first ? Optional.empty() : Optional.of(AgentWorld.SYSTEM),
+                        Optional.empty(),
+                        Optional.empty())
+                .withUpstream(Optional.of(OUTSIDE));
     }
 
     @Test

@@ -62,6 +62,10 @@ class CascadeIT {
     private static Member behindTheSecond(Member member) {
         var second = new InstanceId(member.instance().cluster(), 2);
         var tags = new PatroniTags(false, false, false, false, Optional.of(second));
-        return new Member(member.instance(), member.address()).with().declared(Optional.of(DeclaredRole.REPLICA)).tags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))).build();
+        return new Member(member.instance(), member.address())
+                .with()
+                .declared(Optional.of(DeclaredRole.REPLICA))
+                .tags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags))))
+                .build();
     }
 }

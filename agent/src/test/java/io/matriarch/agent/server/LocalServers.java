@@ -2,8 +2,8 @@ package io.matriarch.agent.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.agent.extension.ExtensionSupply;
 import io.matriarch.agent.directory.DataLocation;
+import io.matriarch.agent.extension.ExtensionSupply;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -312,7 +312,8 @@ public final class LocalServers implements AutoCloseable {
     }
 
     private static LocalPostgres server(Home home, ServerSettings settings) {
-        return new LocalPostgres(home, settings, account(), ExtensionSupply.NONE, Ticker.system(), Pause.real(), InstantSource.system());
+        return new LocalPostgres(
+                home, settings, account(), ExtensionSupply.NONE, Ticker.system(), Pause.real(), InstantSource.system());
     }
 
     public static ClusterSettings withPort(ClusterSettings settings, int port) {

@@ -220,7 +220,19 @@ public final class AgentWorld {
     /** The same while no failover is to be decided. */
     public static AgentConfig paused() {
         var config = config();
-        return new AgentConfig(config.instance(), config.address(), config.baseDirectory(), config.binDirectory(), config.etcdEndpoints(), config.lease(), config.settings(), config.members(), config.postgresPassword(), config.replicationPassword(), config.rolePasswords()).withPaused(Optional.of(true));
+        return new AgentConfig(
+                        config.instance(),
+                        config.address(),
+                        config.baseDirectory(),
+                        config.binDirectory(),
+                        config.etcdEndpoints(),
+                        config.lease(),
+                        config.settings(),
+                        config.members(),
+                        config.postgresPassword(),
+                        config.replicationPassword(),
+                        config.rolePasswords())
+                .withPaused(Optional.of(true));
     }
 
     // What tests say
@@ -228,7 +240,8 @@ public final class AgentWorld {
     boolean endIsReadable = true;
 
     public static DataDirectory.Present directory(boolean standby, boolean clean) {
-        return new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), standby, clean, new Lsn(900), 15, Optional.empty());
+        return new DataDirectory.Present(
+                SYSTEM, new Timeline(1), new Timeline(1), standby, clean, new Lsn(900), 15, Optional.empty());
     }
 
     public AgentWorld runningPrimary() {
@@ -362,7 +375,15 @@ public final class AgentWorld {
     /** Another process kills the postmaster. */
     public AgentWorld postmasterDies() {
         running = Optional.empty();
-        disk = new DataDirectory.Present(SYSTEM, new Timeline(1), new Timeline(1), ((DataDirectory.Present) disk).standby(), false, new Lsn(900), 15, Optional.empty());
+        disk = new DataDirectory.Present(
+                SYSTEM,
+                new Timeline(1),
+                new Timeline(1),
+                ((DataDirectory.Present) disk).standby(),
+                false,
+                new Lsn(900),
+                15,
+                Optional.empty());
         step(new Input.PostmasterExited());
         return this;
     }
@@ -702,7 +723,8 @@ public final class AgentWorld {
                         SYSTEM, new Timeline(2), new Timeline(2), false, true, new Lsn(500), 15, Optional.of(restore));
             case ServerWork.DeleteData _ -> disk = new DataDirectory.Absent();
             case ServerWork.Checkpoint _ ->
-                disk = new DataDirectory.Present(SYSTEM, timeline, timeline, false, false, new Lsn(900), 15, Optional.empty());
+                disk = new DataDirectory.Present(
+                        SYSTEM, timeline, timeline, false, false, new Lsn(900), 15, Optional.empty());
             case ServerWork.Converge _, ServerWork.DiscardReplaced _, ServerWork.Reconfigure _ -> {}
         }
         return new WorkResult.Plain(new Outcome.Done());

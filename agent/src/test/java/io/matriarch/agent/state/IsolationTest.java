@@ -42,9 +42,21 @@ class IsolationTest {
         var usual = AgentWorld.config(ClusterSettings.defaults()
                 .withRtoAndRpo(ofSeconds(30), 0)
                 .withNamed(new TreeMap<>(Map.of(NamedSetting.FAILOVER_DELAY.key(), delaySeconds + "s"))));
-        return new AgentConfig(usual.instance(), usual.address(), usual.baseDirectory(), usual.binDirectory(), usual.etcdEndpoints(), usual.lease(), usual.settings(), List.of(
-                        usual.members().getFirst(),
-                        new Member(OTHER, OTHER_ADDRESS).withDeclared(Optional.of(other))), usual.postgresPassword(), usual.replicationPassword(), usual.rolePasswords()).withPaused(Optional.of(paused));
+        return new AgentConfig(
+                        usual.instance(),
+                        usual.address(),
+                        usual.baseDirectory(),
+                        usual.binDirectory(),
+                        usual.etcdEndpoints(),
+                        usual.lease(),
+                        usual.settings(),
+                        List.of(
+                                usual.members().getFirst(),
+                                new Member(OTHER, OTHER_ADDRESS).withDeclared(Optional.of(other))),
+                        usual.postgresPassword(),
+                        usual.replicationPassword(),
+                        usual.rolePasswords())
+                .withPaused(Optional.of(paused));
     }
 
     private static AgentWorld primary(AgentConfig config, Assignment goal) {

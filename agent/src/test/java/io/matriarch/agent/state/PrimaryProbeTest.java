@@ -12,7 +12,14 @@ import org.junit.jupiter.api.Test;
 class PrimaryProbeTest {
 
     private static AgentWorld standby(boolean quorum) {
-        var follow = new Assignment.Follow(new Epoch(1), AgentWorld.OTHER, AgentWorld.OTHER_ADDRESS, 5432, true, Optional.of(AgentWorld.SYSTEM)).withQuorum(quorum);
+        var follow = new Assignment.Follow(
+                        new Epoch(1),
+                        AgentWorld.OTHER,
+                        AgentWorld.OTHER_ADDRESS,
+                        5432,
+                        true,
+                        Optional.of(AgentWorld.SYSTEM))
+                .withQuorum(quorum);
         return new AgentWorld()
                 .runningStandby()
                 .attached()

@@ -228,7 +228,9 @@ class QuorumTest {
 
     @Test
     void aStandbyKeepsTheNameByWhichItWasCountedUntilTheEpochIsOver() {
-        var counted = new Assignment.Follow(new Epoch(2), OTHER, AgentWorld.OTHER_ADDRESS, 5432, true, Optional.of(AgentWorld.SYSTEM)).withQuorum(true);
+        var counted = new Assignment.Follow(
+                        new Epoch(2), OTHER, AgentWorld.OTHER_ADDRESS, 5432, true, Optional.of(AgentWorld.SYSTEM))
+                .withQuorum(true);
         var world = new AgentWorld().runningStandby().attached().told(counted).settles();
         world.told(AgentWorld.follow(2))
                 .settles()

@@ -34,7 +34,14 @@ class RejoinDeadlinesTest {
     }
 
     private static Assignment synchronous() {
-        return new Assignment.Follow(new Epoch(1), AgentWorld.OTHER, AgentWorld.OTHER_ADDRESS, 5432, true, Optional.of(AgentWorld.SYSTEM)).withQuorum(true);
+        return new Assignment.Follow(
+                        new Epoch(1),
+                        AgentWorld.OTHER,
+                        AgentWorld.OTHER_ADDRESS,
+                        5432,
+                        true,
+                        Optional.of(AgentWorld.SYSTEM))
+                .withQuorum(true);
     }
 
     private static Optional<Replay> startup(Startup doing) {

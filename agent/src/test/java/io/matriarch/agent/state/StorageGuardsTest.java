@@ -119,7 +119,8 @@ class StorageGuardsTest {
 
     private static Assignment.Lead leadReserving(int epoch, int timeline) {
         var plain = lead(epoch);
-        return new Assignment.Lead(plain.epoch(), false, plain.system(), Optional.empty(), Optional.empty()).withTimeline(Optional.of(new Timeline(timeline)));
+        return new Assignment.Lead(plain.epoch(), false, plain.system(), Optional.empty(), Optional.empty())
+                .withTimeline(Optional.of(new Timeline(timeline)));
     }
 
     @Test
@@ -268,7 +269,15 @@ class StorageGuardsTest {
 
     private static Optional<WalDamage> damageWithoutAnEndOfWal(int version) {
         var world = new AgentWorld()
-                .stopped(new DataDirectory.Present(AgentWorld.SYSTEM, new Timeline(1), new Timeline(1), false, false, new Lsn(900), version, Optional.empty()));
+                .stopped(new DataDirectory.Present(
+                        AgentWorld.SYSTEM,
+                        new Timeline(1),
+                        new Timeline(1),
+                        false,
+                        false,
+                        new Lsn(900),
+                        version,
+                        Optional.empty()));
         world.endIsReadable = false;
         return storage(world.runs(Duration.ofSeconds(5))).damage();
     }

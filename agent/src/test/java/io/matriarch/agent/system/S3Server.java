@@ -113,7 +113,12 @@ public final class S3Server implements AutoCloseable {
                 1,
                 Optional.of(authorities().toString()),
                 true);
-        return new BackupSpec(Optional.of("/pgbackrest"), 14, true).with().s3(Optional.of(bucket)).bundles(Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20)))).cipherRevision(Optional.of(1)).build();
+        return new BackupSpec(Optional.of("/pgbackrest"), 14, true)
+                .with()
+                .s3(Optional.of(bucket))
+                .bundles(Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20))))
+                .cipherRevision(Optional.of(1))
+                .build();
     }
 
     public static BackupSecrets secrets() {

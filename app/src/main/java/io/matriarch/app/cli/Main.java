@@ -1,7 +1,5 @@
 package io.matriarch.app.cli;
 
-import io.matriarch.app.cli.shell.HelpOption;
-import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.access.CaCommand;
 import io.matriarch.app.cli.access.TokenCommand;
 import io.matriarch.app.cli.backup.BackupCommand;
@@ -35,6 +33,7 @@ import io.matriarch.app.cli.rollout.RestartCommand;
 import io.matriarch.app.cli.rotation.RotateCommand;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.CommandsByTask;
+import io.matriarch.app.cli.shell.HelpOption;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.app.cli.shell.Terminal;
@@ -60,6 +59,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;

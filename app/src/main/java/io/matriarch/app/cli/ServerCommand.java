@@ -1,11 +1,11 @@
 package io.matriarch.app.cli;
 
 import io.matriarch.app.cli.shell.HelpOption;
-import picocli.CommandLine.Mixin;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(

@@ -1,7 +1,6 @@
 package io.matriarch.app.demo;
 
 import io.matriarch.app.cli.shell.HelpOption;
-import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.simulator.installation.Account;
 import io.matriarch.simulator.installation.ChildProcesses;
@@ -15,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

@@ -48,7 +48,8 @@ record RunningCluster(
 
     /** A fault before every standby is synchronous could need an operator. */
     static boolean isHealthy(List<RowBody> rows) {
-        return rows.stream().allMatch(row -> row.isHealthy() && row.synchronous().orElse(true))
+        return rows.stream()
+                        .allMatch(row -> row.isHealthy() && row.synchronous().orElse(true))
                 && !RowBody.awaitSynchronousStandby(rows);
     }
 }

@@ -204,11 +204,7 @@ final class InventorySecretsTest {
     private Result matriarch(String... arguments) {
         var err = new StringWriter();
         var shell = new Shell(
-                new PrintWriter(new StringWriter()),
-                new PrintWriter(err),
-                environment,
-                Ticker.system(),
-                Pause.real());
+                new PrintWriter(new StringWriter()), new PrintWriter(err), environment, Ticker.system(), Pause.real());
         return new Result(Main.run(shell, arguments), err.toString());
     }
 }

@@ -150,8 +150,7 @@ final class JournalCommandTest {
     private Result journal(String... arguments) {
         var out = new StringWriter();
         var err = new StringWriter();
-        var shell =
-                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real());
+        var shell = new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real());
         var exitCode = Main.run(
                 shell, Stream.concat(Stream.of("journal"), Stream.of(arguments)).toArray(String[]::new));
         return new Result(exitCode, out.toString(), err.toString());

@@ -99,8 +99,7 @@ final class SmallServer implements AutoCloseable {
         var out = new StringWriter();
         var err = new StringWriter();
         var environment = Map.of("MATRIARCH_URL", "http://127.0.0.1:" + port, "MATRIARCH_TOKEN", token);
-        var shell =
-                new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real());
+        var shell = new Shell(new PrintWriter(out), new PrintWriter(err), environment, Ticker.system(), Pause.real());
         return new Result(Main.run(shell, arguments), out.toString(), err.toString());
     }
 

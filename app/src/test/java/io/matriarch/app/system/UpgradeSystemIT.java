@@ -60,7 +60,7 @@ final class UpgradeSystemIT {
         "a4d2961a, 1048576"
     })
     void fromEarlierReleases(String release, long rpoBytes) throws Exception {
-        inLabOf(release, rpoBytes, this::isRefusedUntilTheClusterIsStopped);
+        inLabOf(release, rpoBytes, lab -> isRefusedUntilTheClusterIsStopped(lab, release));
     }
 
     private interface Scenario {
@@ -88,7 +88,7 @@ final class UpgradeSystemIT {
         assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
     }
 
-    private void isRefusedUntilTheClusterIsStopped(Lab lab) throws Exception {
+    private void isRefusedUntilTheClusterIsStopped(Lab lab, String release) throws Exception {
         var primary = lab.hosts().getFirst();
         var old = lab.hosts().stream().flatMap(host -> agents(host).stream()).toList();
         var oldIds = lab.hosts().stream().map(UpgradeSystemIT::agentInCharge).toList();
@@ -111,6 +111,11 @@ final class UpgradeSystemIT {
         assertThat(time.await(LIMIT, () -> isServed(lab))).isTrue();
         assertThat(primary.ask("create table kept as select generate_series(1, 1000) n"))
                 .isPresent();
+
+        // The earlier release, with its older H2, still opens the journal.
+        lab.orchestrator().start(releasedJar(release));
+        assertThat(time.await(LIMIT, lab::isHealthy)).isTrue();
+        lab.orchestrator().kill();
 
         // This host is out of reach during the upgrade, so its agent goes on running.
         var absent = lab.hosts().getLast();

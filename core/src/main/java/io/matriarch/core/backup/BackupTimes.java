@@ -43,8 +43,7 @@ final class BackupTimes {
             return Optional.empty();
         }
         var leader = state.leader().get();
-        var archive = observed
-                .node(leader.instance())
+        var archive = observed.node(leader.instance())
                 .currentReport()
                 .flatMap(AgentReport::archive)
                 .filter(_ -> !hasDamagedBackups(observed.node(leader.instance())));

@@ -71,16 +71,14 @@ public final class CatalogProgress {
                         .filter(PostgresReport::isWritable)
                         .isPresent())
                 .filter(leader -> !hasLaterEpoch(state, observed, leader))
-                .filter(leader ->
-                        progress(report(observed, leader), open.get()).isEmpty())
+                .filter(leader -> progress(report(observed, leader), open.get()).isEmpty())
                 .map(leader -> new ToAgent.ChangeCatalog(
                         open.get(), state.settingsOf(leader.instance()).databaseObjectsDigest()));
     }
 
     /** The journal is older than the cluster then, and the generation may have ended since. */
     private static boolean hasLaterEpoch(ClusterState state, Observations observed, Leadership leader) {
-        return observed
-                .node(leader.instance())
+        return observed.node(leader.instance())
                 .currentReport()
                 .filter(report -> state.epoch().isBefore(report.accepted()))
                 .isPresent();

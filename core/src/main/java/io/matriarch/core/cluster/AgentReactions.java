@@ -57,9 +57,8 @@ public final class AgentReactions {
     private static boolean awaitsDemotedPrimary(ClusterState state, Observations observed, Instant now) {
         return state.change().orElse(null) instanceof LeadershipChange.Switchover switchover
                 && observed.node(switchover.from()).report().isEmpty()
-                && now.isBefore(observed
-                        .startedAt()
-                        .plus(Timings.of(state.settings()).silence()));
+                && now.isBefore(
+                        observed.startedAt().plus(Timings.of(state.settings()).silence()));
     }
 
     /**
@@ -70,8 +69,7 @@ public final class AgentReactions {
     }
 
     /** {@code observed} after a report that arrived through etcd. */
-    public static Observations reported(
-            ClusterState state, Observations observed, AgentReport report, Instant now) {
+    public static Observations reported(ClusterState state, Observations observed, AgentReport report, Instant now) {
         return ReportIntake.add(state, observed, report.instance(), report, now);
     }
 
@@ -93,8 +91,7 @@ public final class AgentReactions {
                     Assignments.of(state, id)
                             .ifPresent(wanted -> assignments.put(
                                     id,
-                                    CascadingReplication.directUntilUpstreamStreams(
-                                            state, wanted, last, observed)));
+                                    CascadingReplication.directUntilUpstreamStreams(state, wanted, last, observed)));
                     AgentTasks.work(state, observed, instance)
                             .filter(task ->
                                     task.work() == ToAgent.Work.RESTART || task.work() == ToAgent.Work.CHECKPOINT)

@@ -34,8 +34,7 @@ public final class AgentTasks {
      * The task to perform on an instance, in the epoch of its assignment: an agent refuses a task of another epoch.
      * Data is deleted only after its server has stopped.
      */
-    public static Optional<ToAgent.Perform> work(
-            ClusterState state, Observations observed, InstanceState instance) {
+    public static Optional<ToAgent.Perform> work(ClusterState state, Observations observed, InstanceState instance) {
         var node = observed.node(instance.id());
         if (state.removal().isPresent()) {
             var removal = state.removal().get();
@@ -43,8 +42,8 @@ public final class AgentTasks {
         }
         return checkpointBeforeSwitch(state, instance.id())
                 .or(() -> instance.task().flatMap(task -> work(state, instance.id(), node, task)))
-                .filter(work -> mayBegin(
-                        DecisionContext.preview(state, observed, observed.startedAt()), instance.id(), work));
+                .filter(work ->
+                        mayBegin(DecisionContext.preview(state, observed, observed.startedAt()), instance.id(), work));
     }
 
     /** The checkpoint follows the prewarming, so that little is written after it. */

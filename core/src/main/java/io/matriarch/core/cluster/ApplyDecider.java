@@ -82,12 +82,12 @@ public record ApplyDecider(ClusterState state, Observations observed, Instant no
         }
         CatalogDecisions.onApply(state, settings, spec, now).ifPresent(events::add);
         spec.etcdDestination()
-                .ifPresent(to ->
-                        events.add(EtcdMoveOperation.start(new DecisionContext(state, observed, now, ids), to)));
+                .ifPresent(
+                        to -> events.add(EtcdMoveOperation.start(new DecisionContext(state, observed, now, ids), to)));
         var rollout = rollout(after(events), events);
         var next = after(events);
-        var promotion =
-                Promotion.event(new DecisionContext(next, observed, now, ids)).filter(_ -> !JournalGap.exists(state, observed));
+        var promotion = Promotion.event(new DecisionContext(next, observed, now, ids))
+                .filter(_ -> !JournalGap.exists(state, observed));
         promotion.ifPresent(events::add);
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
     }

@@ -245,8 +245,17 @@ public final class Assignments {
             Quorum quorum,
             Optional<RecordedHistory> history) {
         var token = state.siteSwitchIn(SiteSwitch.Phase.PROMOTING).flatMap(SiteSwitch::token);
-        return new Assignment.Lead(epoch, mayInitialize, state.system(), token.map(issued -> issued.end().max(notBefore.orElse(Lsn.ZERO)))
-                                .or(() -> notBefore), Optional.of(quorum).filter(_ -> state.isQuorum())).with().upstream(state.upstream()).timeline(leastTimeline()).build()
+        return new Assignment.Lead(
+                        epoch,
+                        mayInitialize,
+                        state.system(),
+                        token.map(issued -> issued.end().max(notBefore.orElse(Lsn.ZERO)))
+                                .or(() -> notBefore),
+                        Optional.of(quorum).filter(_ -> state.isQuorum()))
+                .with()
+                .upstream(state.upstream())
+                .timeline(leastTimeline())
+                .build()
                 .withHistory(
                         state.isStandby() ? Optional.of(RecordedHistory.ofStandbyCluster(discardedWal())) : history)
                 .withSite(state.settings().declared(NamedSetting.SITE_RECORD).flatMap(SiteRecord::parse));
@@ -264,6 +273,7 @@ public final class Assignments {
 
     private Assignment.Follow follow(Epoch epoch, InstanceId leader, boolean ready) {
         var address = state.instance(leader).orElseThrow().spec().address();
-        return new Assignment.Follow(epoch, leader, address, state.settings().port(), ready, state.system()).withQuorum(state.isQuorum());
+        return new Assignment.Follow(epoch, leader, address, state.settings().port(), ready, state.system())
+                .withQuorum(state.isQuorum());
     }
 }

@@ -29,15 +29,14 @@ public final class ClockWatch {
     /** @param gap how far the wall clock is ahead of the actor's */
     public Optional<ClockCorrected> correction(DecisionContext context, Duration gap) {
         var state = context.state();
-        var primary = state.leader()
-                .flatMap(leader -> HostAge.of(context.observed().node(leader.instance())));
+        var primary =
+                state.leader().flatMap(leader -> HostAge.of(context.observed().node(leader.instance())));
         if (primary.filter(host -> host.agreesAfter(Duration.ZERO)).isPresent()) {
             lastTrueTimeline = timeline(state);
         }
         if (gap.abs().compareTo(NOTICEABLE) < 0
                 || isBusy(state)
-                || (primary.isEmpty()
-                        && !context.hasLasted(context.observed().startedAt(), FIRST_REPORT))) {
+                || (primary.isEmpty() && !context.hasLasted(context.observed().startedAt(), FIRST_REPORT))) {
             return Optional.empty();
         }
         return Optional.of(new ClockCorrected(

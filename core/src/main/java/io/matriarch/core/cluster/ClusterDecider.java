@@ -47,8 +47,7 @@ public final class ClusterDecider {
     public static final CommandDecider RULES = new CommandDecider() {
         @Override
         public Decision decide(DecisionContext context, ClusterCommand command) {
-            return ClusterDecider.decide(
-                    context.state(), command, context.observed(), context.now(), context.ids());
+            return ClusterDecider.decide(context.state(), command, context.observed(), context.now(), context.ids());
         }
 
         @Override
@@ -211,8 +210,7 @@ public final class ClusterDecider {
 
     private Decision withInputs(Decision decision, DecisionInputs.Request request) {
         return decision instanceof Decision.Accepted(var operation, var events)
-                ? new Decision.Accepted(
-                        operation, RecordedInputs.addTo(events, state, observed, Optional.of(request)))
+                ? new Decision.Accepted(operation, RecordedInputs.addTo(events, state, observed, Optional.of(request)))
                 : decision;
     }
 

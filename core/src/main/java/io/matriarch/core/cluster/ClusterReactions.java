@@ -211,8 +211,8 @@ public final class ClusterReactions {
     }
 
     private Reaction withLeader(Leadership leader) {
-        var recorded = SyncStandbyChoice.fromEtcd(state, leader, observed, now)
-                .or(() -> HostProgress.software(context));
+        var recorded =
+                SyncStandbyChoice.fromEtcd(state, leader, observed, now).or(() -> HostProgress.software(context));
         if (recorded.isPresent()) {
             return Reaction.of(recorded.get());
         }
@@ -296,8 +296,7 @@ public final class ClusterReactions {
      * it.
      */
     private boolean awaitsTimeline(Leadership leader) {
-        return observed
-                .node(leader.instance())
+        return observed.node(leader.instance())
                 .postgres()
                 .filter(server -> server.isWritable() && server.timeline().isEmpty())
                 .isPresent();
@@ -305,8 +304,7 @@ public final class ClusterReactions {
 
     /** The primary's timeline, if it is not the journal's because its promotion was not reported. */
     private Optional<Timeline> unknownTimeline(Leadership leader) {
-        return observed
-                .node(leader.instance())
+        return observed.node(leader.instance())
                 .postgres()
                 .flatMap(PostgresReport::timeline)
                 .filter(timeline -> !timeline.equals(leader.timeline()));

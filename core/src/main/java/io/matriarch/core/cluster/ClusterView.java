@@ -35,7 +35,8 @@ public record ClusterView(
         List<Row> rows,
         SortedMap<InstanceId, ArchiveReport> archives,
         SortedMap<InstanceId, ParameterReport> parameters,
-        Optional<LiveInputs> live) implements ClusterViewBuilder.With {
+        Optional<LiveInputs> live)
+        implements ClusterViewBuilder.With {
 
     public ClusterView {
         rows = List.copyOf(rows);

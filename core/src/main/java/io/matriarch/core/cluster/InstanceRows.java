@@ -78,8 +78,7 @@ public final class InstanceRows {
         var parameters = new TreeMap<InstanceId, ParameterReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> observed
-                        .node(id)
+                .forEach(id -> observed.node(id)
                         .currentReport()
                         .map(AgentReport::postgres)
                         .flatMap(PostgresReport::parameters)
@@ -121,8 +120,8 @@ public final class InstanceRows {
                                                 .orElse(""),
                                         instance.spec().role() == DeclaredRole.PRIMARY
                                                 ? node.reportedAt()
-                                                        .flatMap(at -> JournalRecovery.beforeBootstrap(
-                                                                state, observed, at))
+                                                        .flatMap(at ->
+                                                                JournalRecovery.beforeBootstrap(state, observed, at))
                                                         .orElse("")
                                                 : "",
                                         note(state, node).orElseGet(() -> roleNote(state, instance)),
@@ -161,8 +160,7 @@ public final class InstanceRows {
         if (!state.isQuorum() || SyncPolicy.of(state.settings()).strict()) {
             return "";
         }
-        return observed
-                .key()
+        return observed.key()
                 .standbys()
                 .map(StoredStandbys::record)
                 .filter(record -> record.inForce().contains(StandbySet.NONE))
@@ -208,8 +206,7 @@ public final class InstanceRows {
                         .isPresent();
     }
 
-    private static String stateName(
-            ClusterState state, Observations observed, InstanceState instance, NodeView node) {
+    private static String stateName(ClusterState state, Observations observed, InstanceState instance, NodeView node) {
         if (!node.isAttached()) {
             return node.report().isPresent() ? "unreachable" : "connecting";
         }

@@ -80,8 +80,7 @@ public final class ClusterCondition {
         var archives = new TreeMap<InstanceId, ArchiveReport>();
         state.instances()
                 .keySet()
-                .forEach(id -> observed
-                        .node(id)
+                .forEach(id -> observed.node(id)
                         .report()
                         .flatMap(AgentReport::archive)
                         .ifPresent(archive -> archives.put(id, archive)));

@@ -1,10 +1,10 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.wal.Destruction;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,10 @@ public sealed interface CommandAnswer {
          * fields.
          */
         public Accepted planned(Plan made, boolean dryRun) {
-            return with().warning(made.warnings().stream().reduce("%s; %s"::formatted)).destroys(Optional.of(made.destroys()).filter(_ -> dryRun)).plan(Optional.of(made)).build();
+            return with().warning(made.warnings().stream().reduce("%s; %s"::formatted))
+                    .destroys(Optional.of(made.destroys()).filter(_ -> dryRun))
+                    .plan(Optional.of(made))
+                    .build();
         }
     }
 

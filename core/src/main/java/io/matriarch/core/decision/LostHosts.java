@@ -96,8 +96,7 @@ public final class LostHosts {
                 && !detached.hostAnswers()
                 && observed.key() instanceof LeaderKey.Absent
                 && context.members(id -> observed.node(id).isAttached()
-                                && observed
-                                        .node(id)
+                                && observed.node(id)
                                         .receivesFrom(
                                                 primary.spec().address(),
                                                 context.timings().standbySilence()))

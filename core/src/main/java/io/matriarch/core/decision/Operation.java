@@ -1,11 +1,11 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.access.ApiRole;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -94,7 +94,8 @@ public interface Operation {
      * @param atDeadline what happens if the phase has not ended by then
      */
     @Withers
-    record Progress(String phase, Instant since, String waitsFor, Instant deadline, String atDeadline) implements OperationProgressBuilder.With {
+    record Progress(String phase, Instant since, String waitsFor, Instant deadline, String atDeadline)
+            implements OperationProgressBuilder.With {
 
         /** For work that may only be slow, and for a choice that is the operator's. */
         public static final String OVERDUE = "it is reported as overdue, and goes on";

@@ -1,8 +1,8 @@
 package io.matriarch.core.decision;
 
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.ClusterName;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,8 @@ public record Plan(
         List<Destruction> destroys,
         List<String> protection,
         List<String> warnings,
-        List<Harm> harms) implements PlanBuilder.With {
+        List<Harm> harms)
+        implements PlanBuilder.With {
 
     /** Stands in for one that could not be made. */
     public static Plan empty(ClusterName cluster, String command) {
@@ -36,7 +37,11 @@ public record Plan(
     public Plan with(List<String> moreSteps, List<Destruction> moreDestroys, List<String> moreWarnings) {
         var moreHarms =
                 moreDestroys.stream().flatMap(one -> Harm.of(one).stream()).toList();
-        return with().steps(both(steps, moreSteps)).destroys(both(destroys, moreDestroys)).warnings(both(warnings, moreWarnings)).harms(both(harms, moreHarms)).build();
+        return with().steps(both(steps, moreSteps))
+                .destroys(both(destroys, moreDestroys))
+                .warnings(both(warnings, moreWarnings))
+                .harms(both(harms, moreHarms))
+                .build();
     }
 
     /** Refuses a plan with a harm whose id is not among {@code agreed}. */

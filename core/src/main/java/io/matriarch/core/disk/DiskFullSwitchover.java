@@ -51,8 +51,8 @@ public final class DiskFullSwitchover {
         var successors = state.instances().keySet().stream()
                 .filter(id -> !id.equals(leader.instance()) && hasSpace(observed.node(id), primary))
                 .filter(id -> !isSettling(observed.node(id), now))
-                .sorted(Comparator.comparing((InstanceId id) ->
-                                observed.node(id).position().orElse(Lsn.ZERO))
+                .sorted(Comparator.comparing(
+                                (InstanceId id) -> observed.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
         if (successors.isEmpty()) {

@@ -137,7 +137,10 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
     /** Replaces the phase of {@code usual} while the operation prewarms or drains. */
     public Operation.Progress shownIn(Operation.Progress usual) {
         if (isIn(Phase.PREWARMING)) {
-            return usual.with().phase("prewarming").waitsFor("the successor to read the hot blocks of " + instance).build();
+            return usual.with()
+                    .phase("prewarming")
+                    .waitsFor("the successor to read the hot blocks of " + instance)
+                    .build();
         }
         if (isNeeded() && !replaying().isEmpty()) {
             return usual.withWaitsFor("WAL replay on " + MemberNames.names(replaying()));

@@ -28,8 +28,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private boolean hasAcceptedLaterEpoch(InstanceId member) {
-        return observed
-                .node(member)
+        return observed.node(member)
                 .currentReport()
                 .filter(report -> epoch().isBefore(report.accepted())
                         && !report.postgres().mayBeWritable())
@@ -76,8 +75,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     }
 
     private List<InstanceId> synchronousSet() {
-        return observed
-                .standbysOf(epoch())
+        return observed.standbysOf(epoch())
                 .map(stored -> List.copyOf(stored.record().current().standbys()))
                 .orElse(List.of());
     }
@@ -85,8 +83,7 @@ record AbortedSuccessor(ClusterState state, Leadership leader, Observations obse
     /** A timeline from before the candidate stopped may not show its last commit yet. */
     private boolean hasReportedSince(InstanceId standby, InstanceId candidate) {
         return timeline(standby).isPresent()
-                && observed
-                        .node(candidate)
+                && observed.node(candidate)
                         .stoppedSince()
                         .map(observed.node(standby)::reportedAfter)
                         .orElseGet(observed.node(candidate)::isRunningStandby);

@@ -130,8 +130,7 @@ final class AsyncFailover implements FailoverRule {
 
     /** For example, its disk was replaced, is not mounted, or holds another cluster. */
     private boolean hasNoData() {
-        return observed
-                .node(leader.instance())
+        return observed.node(leader.instance())
                 .postgres()
                 .filter(server -> server.state() == ServerState.ABSENT || isOfAnotherSystem(server))
                 .isPresent();
@@ -241,8 +240,7 @@ final class AsyncFailover implements FailoverRule {
      * cluster.
      */
     private boolean hasFailedToBePromoted() {
-        return observed
-                        .node(leader.instance())
+        return observed.node(leader.instance())
                         .postgres()
                         .flatMap(PostgresReport::role)
                         .filter(ServerRole.STANDBY::equals)

@@ -83,8 +83,7 @@ public record CandidateRanking(
         var ranking = new CandidateRanking(verdicts, LastResorts.of(state, observed), favored);
         var hasSound = ranking.bestWithoutLastResorts().isPresent()
                 || (required.planned()
-                        && LastResorts.pageDamage(observed, leader.instance())
-                                .isEmpty());
+                        && LastResorts.pageDamage(observed, leader.instance()).isEmpty());
         return hasSound && required.mayLackBytes() != Long.MAX_VALUE ? ranking.withoutDamaged(observed) : ranking;
     }
 

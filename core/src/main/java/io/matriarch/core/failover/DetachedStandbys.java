@@ -192,8 +192,8 @@ public final class DetachedStandbys {
                 .map(Map.Entry::getKey)
                 .filter(id -> standbys.inForce().stream()
                         .anyMatch(set -> set.standbys().contains(id)))
-                .filter(id -> observed.node(id).isRunningStandby()
-                        && objection(id).isEmpty())
+                .filter(id ->
+                        observed.node(id).isRunningStandby() && objection(id).isEmpty())
                 .min(Comparator.comparingInt((InstanceId id) -> lastResorts.indexOf(id))
                         .thenComparing(id -> !isNamed(id))
                         .thenComparingLong(id -> observed.node(id).backlog())
@@ -267,19 +267,14 @@ public final class DetachedStandbys {
      * standby may have taken those from it.
      */
     static boolean mayBeClonedPredecessor(
-            ClusterState state,
-            Observations observed,
-            InstanceId oldPrimary,
-            InstanceId id,
-            StandbyRecord standbys) {
+            ClusterState state, Observations observed, InstanceId oldPrimary, InstanceId id, StandbyRecord standbys) {
         return standbys.former().stream().anyMatch(set -> set.standbys().containsAll(List.of(oldPrimary, id)))
                 && state.instance(id)
                         .filter(member -> member.membership() == Membership.JOINED)
                         .isEmpty()
                 && state.leader()
                         .flatMap(Leadership::begins)
-                        .filter(fork -> observed
-                                .node(id)
+                        .filter(fork -> observed.node(id)
                                 .position()
                                 .filter(end -> end.isAtLeast(fork))
                                 .isPresent())
@@ -321,11 +316,7 @@ public final class DetachedStandbys {
 
     /** Whether it is a stopped primary whose timeline a decision has ended. Any other may have been promoted by hand. */
     private boolean isStoppedPredecessor(InstanceId id) {
-        return observed
-                        .node(id)
-                        .postgres()
-                        .filter(PostgresReport::isStopped)
-                        .isPresent()
+        return observed.node(id).postgres().filter(PostgresReport::isStopped).isPresent()
                 && position(observed.node(id))
                         .flatMap(last -> state.givenUp()
                                 .flatMap(givenUp -> givenUp.from(last.timeline()))

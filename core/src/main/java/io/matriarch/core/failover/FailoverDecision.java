@@ -57,8 +57,7 @@ public final class FailoverDecision {
                 .orElse("");
         var choice = new Assessment.Promote(
                 candidate,
-                LeaderEvidence.withCause(reason.formatted(change.from()), observed.node(change.from()))
-                        + passedOver,
+                LeaderEvidence.withCause(reason.formatted(change.from()), observed.node(change.from())) + passedOver,
                 detached.evidence(now),
                 detached.verdicts(candidate),
                 Optional.of(detached.standbysOf(candidate)),
@@ -166,8 +165,7 @@ public final class FailoverDecision {
         var choice = new Assessment.Promote(
                 instance,
                 "point-in-time recovery to " + restoration.sentence()
-                        + observed
-                                .node(instance)
+                        + observed.node(instance)
                                 .report()
                                 .flatMap(report -> report.outcomeOf(task.operation()))
                                 .flatMap(AgentReport.Outcome::recovered)

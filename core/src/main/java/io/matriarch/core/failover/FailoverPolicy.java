@@ -33,8 +33,7 @@ public final class FailoverPolicy {
     private final Instant now;
     private final PrimaryConfirmation confirmation;
 
-    private FailoverPolicy(
-            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
+    private FailoverPolicy(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
         this.observed = observed;
@@ -155,10 +154,8 @@ public final class FailoverPolicy {
     }
 
     /** How many standbys have to detach, and how many can. */
-    public static String quorumExplanation(
-            ClusterState state, Leadership leader, Observations observed, Instant now) {
-        return new SynchronousStandbys(state, leader, observed, Timings.of(state.settings()), now)
-                .quorumExplanation();
+    public static String quorumExplanation(ClusterState state, Leadership leader, Observations observed, Instant now) {
+        return new SynchronousStandbys(state, leader, observed, Timings.of(state.settings()), now).quorumExplanation();
     }
 
     /** Why the WAL of that member proves nothing about the commits that it has acknowledged. */

@@ -60,8 +60,7 @@ final class Fencing {
         return Optional.of(
                         "etcd has lost the cluster's keys: the primary may accept writes until its lease would have expired")
                 .filter(_ -> LossBound.isEtcdEmptied(observed)
-                        && now.isBefore(
-                                observed.keySince().plus(timings.lease().ttl())));
+                        && now.isBefore(observed.keySince().plus(timings.lease().ttl())));
     }
 
     private boolean mayStillBeAcknowledged(NodeView node) {

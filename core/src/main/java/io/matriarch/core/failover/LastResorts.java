@@ -23,8 +23,7 @@ final class LastResorts {
     static List<InstanceId> of(ClusterState state, Observations observed) {
         // The candidate of an aborted switchover is on no record, but may still hold the key.
         var holder = state.instances().keySet().stream()
-                .filter(id ->
-                        observed.isHeldBy(id) && !failedCandidates(state).contains(id))
+                .filter(id -> observed.isHeldBy(id) && !failedCandidates(state).contains(id))
                 .filter(id -> state.leader()
                         .filter(leader ->
                                 !leader.instance().equals(id) && leader.epoch().isBefore(observed.recordedEpoch()))

@@ -112,8 +112,7 @@ public sealed interface LeaderCondition {
         var lately = now.minus(timings.silence());
         return observed.node(leader.instance()).currentReport().isPresent()
                 && !observed.node(leader.instance()).reportedAfter(lately)
-                && (state.isQuorum()
-                        || new SynchronousStandbys(state, leader, observed, timings, now).areRequired())
+                && (state.isQuorum() || new SynchronousStandbys(state, leader, observed, timings, now).areRequired())
                 && state.instances().keySet().stream()
                         .map(observed::node)
                         .filter(standby -> standby.reportedAfter(lately))
@@ -123,8 +122,7 @@ public sealed interface LeaderCondition {
     private static LeaderCondition whenDetached(
             Contact.Detached gone, NodeView node, Observations observed, Timings timings, Instant now) {
         var silence = Duration.between(node.reportedAt().orElse(gone.since()), now);
-        var timeout =
-                node.report().isPresent() ? timings.silence() : firstReportTimeout(gone, observed, timings, now);
+        var timeout = node.report().isPresent() ? timings.silence() : firstReportTimeout(gone, observed, timings, now);
         return silence.compareTo(timeout) < 0 ? new Healthy() : new Unreachable(silence, gone.hostAnswers());
     }
 
@@ -136,8 +134,7 @@ public sealed interface LeaderCondition {
             Contact.Detached gone, Observations observed, Timings timings, Instant now) {
         var usual = timings.silence().multipliedBy(4);
         var most = usual.plus(timings.lease().ttl());
-        var deaf = observed
-                .attachedSince()
+        var deaf = observed.attachedSince()
                 .map(first -> Duration.between(gone.since(), first))
                 .orElseGet(() -> Duration.between(gone.since(), now));
         var timeout = deaf.isNegative() ? usual : usual.plus(deaf);
@@ -179,9 +176,7 @@ public sealed interface LeaderCondition {
         var late = server.state() == ServerState.UNKNOWN && report.heldEpoch().isPresent();
         if (late
                 && state.suspicion().isEmpty()
-                && WalProgress.absentFor(state, leader, observed, timings, now)
-                                .compareTo(timings.tolerance())
-                        < 0) {
+                && WalProgress.absentFor(state, leader, observed, timings, now).compareTo(timings.tolerance()) < 0) {
             return new Pending();
         }
         return switch (server.state()) {
@@ -243,8 +238,7 @@ public sealed interface LeaderCondition {
      * It may not start without a write deadline, and has not got the leader key back for some time, so its agent cannot
      * reach etcd.
      */
-    private static boolean hasLostItsLease(
-            AgentReport report, Observations observed, Timings timings, Instant now) {
+    private static boolean hasLostItsLease(AgentReport report, Observations observed, Timings timings, Instant now) {
         return report.authority().isZero()
                 && observed.key() instanceof LeaderKey.Absent
                 && !now.isBefore(observed.keySince().plus(timings.silence()));

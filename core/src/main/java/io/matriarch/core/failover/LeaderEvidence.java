@@ -30,8 +30,7 @@ final class LeaderEvidence {
                 evidence.add(new Evidence.AgentUnreachable(leader.instance(), u.silence(), now));
         }
         evidence.add(leaderKey(observed, now));
-        observed
-                .node(leader.instance())
+        observed.node(leader.instance())
                 .fencedAt()
                 .ifPresent(at -> evidence.add(new Evidence.FencedOverSsh(leader.instance(), at)));
         return evidence;
@@ -41,8 +40,7 @@ final class LeaderEvidence {
         return switch (observed.key()) {
             case LeaderKey.Held held -> new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now);
             case LeaderKey.Absent absent -> new Evidence.LeaderKeyAbsent(absent.revision(), now);
-            case LeaderKey.Unknown u ->
-                new Evidence.LeaderKeyUnknown(Duration.between(observed.keySince(), now), now);
+            case LeaderKey.Unknown u -> new Evidence.LeaderKeyUnknown(Duration.between(observed.keySince(), now), now);
         };
     }
 

@@ -92,11 +92,7 @@ public final class LossBound {
     }
 
     private static boolean isOnRecord(Leadership leader, Observations observed) {
-        return observed
-                .key()
-                .ahead()
-                .filter(leader.instance().value()::equals)
-                .isPresent();
+        return observed.key().ahead().filter(leader.instance().value()::equals).isPresent();
     }
 
     private static Optional<PostgresReport> server(Leadership leader, Observations observed) {

@@ -31,8 +31,7 @@ final class PrimaryConfirmation {
     private final Timings timings;
     private final Instant now;
 
-    PrimaryConfirmation(
-            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
+    PrimaryConfirmation(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
         this.observed = observed;
@@ -145,8 +144,7 @@ final class PrimaryConfirmation {
      */
     boolean awaitsEtcd() {
         var mayLackEtcd = !observed.isHeldBy(leader.instance())
-                || observed
-                        .node(leader.instance())
+                || observed.node(leader.instance())
                         .currentReport()
                         .flatMap(AgentReport::appeal)
                         .filter(appeal -> !appeal.withdrawn())

@@ -109,8 +109,7 @@ final class QuorumFailover implements FailoverRule {
     private boolean mustKeepItsWal() {
         return leader.epoch().equals(state.epoch())
                 && state.suspicion().filter(Suspicion::restartOrdered).isEmpty()
-                && observed
-                        .node(leader.instance())
+                && observed.node(leader.instance())
                         .postgres()
                         .flatMap(PostgresReport::crashCause)
                         .equals(Optional.of(PostgresReport.SUBSCRIPTIONS_AHEAD));

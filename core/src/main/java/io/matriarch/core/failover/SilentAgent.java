@@ -79,8 +79,7 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observed,
 
     /** When all agents return, the primary's need not be the first. */
     boolean areOthersConnectedFor(Duration time) {
-        return observed
-                .attachedSince(state.instances().keySet())
+        return observed.attachedSince(state.instances().keySet())
                 .filter(since -> hasLasted(since, time))
                 .isPresent();
     }
@@ -95,8 +94,7 @@ record SilentAgent(ClusterState state, Leadership leader, Observations observed,
     boolean haveAgentsReturnedWithin(Duration time) {
         return !reportsFreeze()
                 && leader.epoch().equals(state.epoch())
-                && observed
-                        .attachedSince(state.instances().keySet())
+                && observed.attachedSince(state.instances().keySet())
                         .filter(since -> since.isAfter(observed.startedAt().plus(timings.tolerance())))
                         .filter(since -> !hasLasted(since, time))
                         .isPresent();

@@ -31,8 +31,7 @@ final class SynchronousStandbys {
     private final Timings timings;
     private final Instant now;
 
-    SynchronousStandbys(
-            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
+    SynchronousStandbys(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         this.state = state;
         this.leader = leader;
         this.observed = observed;
@@ -45,8 +44,7 @@ final class SynchronousStandbys {
      * however long ago its lease has expired.
      */
     boolean areRequired() {
-        return observed
-                .standbysOf(leader.epoch())
+        return observed.standbysOf(leader.epoch())
                 .filter(stored -> !stored.record().inForce().contains(StandbySet.NONE))
                 .isPresent();
     }
@@ -56,8 +54,7 @@ final class SynchronousStandbys {
      * includes the primary's sets.
      */
     Optional<StoredStandbys> record() {
-        return observed
-                .key()
+        return observed.key()
                 .standbys()
                 .filter(stored -> !stored.record().epoch().isBefore(leader.epoch()));
     }
@@ -165,11 +162,7 @@ final class SynchronousStandbys {
     }
 
     private boolean isProbedAs(HostProbe.Result result, InstanceId standby) {
-        return observed
-                .node(standby)
-                .probed(address())
-                .filter(result::equals)
-                .isPresent();
+        return observed.node(standby).probed(address()).filter(result::equals).isPresent();
     }
 
     /** A decider that began after the network was cut has only the recorded membership to go by. */

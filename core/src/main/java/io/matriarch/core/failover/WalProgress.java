@@ -35,8 +35,8 @@ public final class WalProgress {
         var moved = state.instances().keySet().stream().flatMap(id -> observed.node(id).changes().walAt().stream());
         var watched = primary.changes()
                 .walAt()
-                .filter(_ -> primary.reportedAfter(observed.startedAt())
-                        && hasWatchedEnough(state, observed, timings, now))
+                .filter(_ ->
+                        primary.reportedAfter(observed.startedAt()) && hasWatchedEnough(state, observed, timings, now))
                 .orElse(observed.startedAt());
         var last = Stream.of(moved, healthy.stream(), Stream.of(watched, leader.since()))
                 .flatMap(moments -> moments)
@@ -46,8 +46,7 @@ public final class WalProgress {
     }
 
     /** One failed probe is no hang. An earlier decider's suspicion replaces the watch, if every standby shows where its WAL ends. */
-    private static boolean hasWatchedEnough(
-            ClusterState state, Observations observed, Timings timings, Instant now) {
+    private static boolean hasWatchedEnough(ClusterState state, Observations observed, Timings timings, Instant now) {
         if (!now.isBefore(observed.startedAt().plus(timings.tolerance()))) {
             return true;
         }
@@ -64,8 +63,7 @@ public final class WalProgress {
     }
 
     /** Whether there has been none for so long that the primary has to be replaced to keep {@code pg_rto}. */
-    static boolean isHung(
-            ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
+    static boolean isHung(ClusterState state, Leadership leader, Observations observed, Timings timings, Instant now) {
         return absentFor(state, leader, observed, timings, now).compareTo(timings.stall()) >= 0;
     }
 

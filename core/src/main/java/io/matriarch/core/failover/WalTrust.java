@@ -22,8 +22,7 @@ record WalTrust(ClusterState state, Observations observed) {
 
     /** Why {@code id} may lack WAL that it has acknowledged. */
     Optional<String> damage(InstanceId id) {
-        return observed
-                .node(id)
+        return observed.node(id)
                 .storage()
                 .damage()
                 .map(WalDamage::sentence)
@@ -41,8 +40,7 @@ record WalTrust(ClusterState state, Observations observed) {
         if (observed.node(id).isOfAnotherSystem(state)) {
             return Optional.of("its data directory has a different system identifier");
         }
-        return observed
-                .node(id)
+        return observed.node(id)
                 .postgres()
                 .filter(server -> switch (server.state()) {
                     case ABSENT, CLONING -> true;
@@ -55,8 +53,7 @@ record WalTrust(ClusterState state, Observations observed) {
 
     /** Set if its WAL is not the primary's, so that their positions cannot be compared. */
     Optional<String> divergence(InstanceId id) {
-        return observed
-                .node(id)
+        return observed.node(id)
                 .storage()
                 .kept()
                 .map(wal -> "it keeps %s, which the primary lacks".formatted(wal.words()));

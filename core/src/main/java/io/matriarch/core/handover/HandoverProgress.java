@@ -280,18 +280,13 @@ public final class HandoverProgress {
 
     private Optional<String> whyNotStandby(InstanceId id) {
         // One that has stopped is started when it is moved.
-        var isStopped = observed
-                .node(id)
-                .postgres()
-                .filter(PostgresReport::isStopped)
-                .isPresent();
-        return unless(
-                id, isStopped || observed.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
+        var isStopped =
+                observed.node(id).postgres().filter(PostgresReport::isStopped).isPresent();
+        return unless(id, isStopped || observed.node(id).isRunningStandby(), "PostgreSQL is not running as a standby");
     }
 
     private Optional<String> whyNotPrimary(InstanceId id) {
-        var serves = observed
-                .node(id)
+        var serves = observed.node(id)
                 .currentReport()
                 .filter(report -> state.isStandby() ? report.holdsKeyAsStandby() : report.servesWrites())
                 .isPresent();
@@ -308,8 +303,7 @@ public final class HandoverProgress {
 
     private Optional<String> whyNotManaged(InstanceId id) {
         var isSettled = state.standbys().isEmpty()
-                || observed
-                        .standbysOf(state.epoch())
+                || observed.standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
         return whyNotPrimary(id)
@@ -323,8 +317,7 @@ public final class HandoverProgress {
 
     private boolean isConfigured(InstanceId id) {
         return !hasHandsOff(observed.node(id))
-                && observed
-                        .node(id)
+                && observed.node(id)
                         .postgres()
                         .flatMap(PostgresReport::parameters)
                         .filter(parameters -> parameters.isOf(state.settingsOf(id))

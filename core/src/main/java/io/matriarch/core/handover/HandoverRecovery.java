@@ -109,8 +109,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
             return List.of();
         }
         var policyCanFence = standbys.isEmpty()
-                || observed
-                        .standbysOf(state.epoch())
+                || observed.standbysOf(state.epoch())
                         .filter(stored -> stored.record().isSettled())
                         .isPresent();
         if (policyCanFence) {
@@ -141,8 +140,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
     /** A Patroni that is not strict may have committed alone until the agent took over, so before any position that the agent has reported. */
     private boolean mayLackCommits() {
         var observed = context.observed();
-        var reported = observed
-                .node(primary())
+        var reported = observed.node(primary())
                 .report()
                 .flatMap(report -> report.postgres().position());
         return !SyncPolicy.of(context.state().settings()).strict()
@@ -171,8 +169,7 @@ public record HandoverRecovery(DecisionContext context, Handover handover) {
                     Duration.between(observed.node(primary()).reportedAt().orElse(gone.since()), context.now()),
                     gone.hostAnswers());
         }
-        var lastHealthyAt = observed
-                .node(primary())
+        var lastHealthyAt = observed.node(primary())
                 .lastHealthyAt()
                 .filter(leader.since()::isBefore)
                 .orElse(leader.since());

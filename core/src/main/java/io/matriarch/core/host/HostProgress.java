@@ -7,7 +7,6 @@ import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.drain.Drain;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.StandbyCondition;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -24,7 +23,6 @@ import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.report.PostgresReport;
 import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +47,8 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
     /** Records a change of a host's software. It comes before all other decisions, which depend on it. */
     public static Optional<ClusterEvent> software(DecisionContext context) {
         for (var member : context.state().instances().values()) {
-            var found = context.observed().node(member.id()).currentReport().flatMap(report -> unrecorded(member, report));
+            var found =
+                    context.observed().node(member.id()).currentReport().flatMap(report -> unrecorded(member, report));
             if (found.isPresent()) {
                 return Optional.of(new HostSoftwareChanged(member.id(), found.get(), context.now()));
             }
@@ -223,9 +222,8 @@ public record HostProgress(DecisionContext context, InstanceState member, HostWo
             return true;
         }
         var server = node.postgres().orElseThrow();
-        var primary = context.observed()
-                .node(state.leader().orElseThrow().instance())
-                .postgres();
+        var primary =
+                context.observed().node(state.leader().orElseThrow().instance()).postgres();
         return one.membership() == Membership.JOINED
                 && StandbyCondition.isAsDeclared(state, context.observed(), one)
                 && (!one.spec().mayBePromoted()

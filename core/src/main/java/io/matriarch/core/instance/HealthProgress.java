@@ -3,7 +3,6 @@ package io.matriarch.core.instance;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.disk.DiskFullSwitchover;
 import io.matriarch.core.observation.NodeView;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
@@ -40,8 +39,7 @@ public final class HealthProgress {
                                     .map(step.at()::isAfter)
                                     .orElse(true))
                             .forEach(step -> events.add(new DiskStageReached(instance.id(), step, now))));
-            observed
-                    .node(instance.id())
+            observed.node(instance.id())
                     .currentReport()
                     .filter(report -> hasLasted(observed.node(instance.id()), wait(state, report), now))
                     .filter(report -> !isRecorded(report, instance))

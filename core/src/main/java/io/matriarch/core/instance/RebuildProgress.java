@@ -1,14 +1,11 @@
 package io.matriarch.core.instance;
 
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildRefused;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRebuildStarted;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.StorageReport;
-import io.matriarch.protocol.state.ClusterState;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,9 +5,7 @@ import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.Reaction;
 import io.matriarch.core.journal.JournalGap;
 import io.matriarch.core.observation.NodeView;
-import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
-import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.Removal;
 import java.time.Instant;
 import java.util.Optional;
@@ -26,8 +24,7 @@ public final class RemovalProgress {
             // Nothing is sent to the agents: what runs on these hosts may be a later cluster of the same name.
             return Reaction.of(new ClusterRemoved(removal.operation(), false, now));
         }
-        var done =
-                state.instances().keySet().stream().allMatch(id -> mayBeRemoved(removal, observed.node(id), now));
+        var done = state.instances().keySet().stream().allMatch(id -> mayBeRemoved(removal, observed.node(id), now));
         return done
                 ? Reaction.of(new ClusterRemoved(removal.operation(), removal.deleteData(), Optional.of(true), now))
                 : Reaction.none();

@@ -113,8 +113,7 @@ public record TaskDecider(ClusterState state, Observations observed, Instant now
                 .filter(id -> state.instance(id)
                         .filter(instance -> instance.spec().role().mayBePromoted())
                         .isPresent())
-                .filter(id -> observed
-                        .node(id)
+                .filter(id -> observed.node(id)
                         .currentReport()
                         .flatMap(AgentReport::archive)
                         .filter(archive -> !archive.backups().isEmpty())
@@ -124,8 +123,7 @@ public record TaskDecider(ClusterState state, Observations observed, Instant now
     }
 
     public Decision reinit(InstanceId id) {
-        var keepsWal =
-                state.isStandby() && observed.node(id).storage().kept().isPresent();
+        var keepsWal = state.isStandby() && observed.node(id).storage().kept().isPresent();
         return state.isLedBy(id) && !keepsWal
                 ? new Decision.Refused(new Refusal.LeadsTheCluster(id))
                 : startTask(id, TaskKind.REINIT);

@@ -170,8 +170,7 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
     private boolean commitsWait() {
         return context.state()
                 .leader()
-                .flatMap(
-                        leader -> context.observed().node(leader.instance()).currentReport())
+                .flatMap(leader -> context.observed().node(leader.instance()).currentReport())
                 .filter(AgentReport::commitsWait)
                 .isPresent();
     }

@@ -155,9 +155,8 @@ public record EarlierData(FoundCluster found) {
     private Claim inNewEpoch(InstanceId id, int skipped) {
         return new Claim(
                 id,
-                new Epoch(JournalGap.highestEpoch(found.state(), found.observed())
-                                .value()
-                        + skipped));
+                new Epoch(
+                        JournalGap.highestEpoch(found.state(), found.observed()).value() + skipped));
     }
 
     /** Agents of 0.3.0 remember no leader. A later timeline and a later epoch then show that etcd has lost a change of primary. */

@@ -53,8 +53,7 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
 
     /** The claim of the highest epoch; etcd's on a tie. An agent or the journal is ahead of etcd only where etcd has lost data. */
     Optional<Claim> leader() {
-        var recorded =
-                JournalGap.lastHolder(observed).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
+        var recorded = JournalGap.lastHolder(observed).flatMap(this::member).map(id -> new Claim(id, epochInEtcd()));
         var reported = reports()
                 .flatMap(report -> report.heldEpoch().map(epoch -> new Claim(report.instance(), epoch)).stream());
         var journaled = state.leader().map(leader -> new Claim(leader.instance(), leader.epoch()));
@@ -136,8 +135,7 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
 
     /** The agent's report, once it has inspected its server. */
     Optional<AgentReport> report(InstanceId id) {
-        return observed
-                .node(id)
+        return observed.node(id)
                 .currentReport()
                 .filter(report -> report.postgres().state() != ServerState.UNKNOWN
                         || report.postgres().system().isPresent());
@@ -324,8 +322,7 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
 
     StandbySet standbys(Claim leader) {
         var members = state.instances().keySet();
-        return observed
-                .standbysOf(leader.epoch())
+        return observed.standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
                 .map(set -> members.containsAll(set.standbys())
                         ? set
@@ -372,8 +369,7 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
 
     private List<Evidence> evidence() {
         var evidence = new ArrayList<Evidence>();
-        evidence.add(
-                new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(observed), state.epoch(), now));
+        evidence.add(new Evidence.EpochRecorded(epochInEtcd(), JournalGap.lastHolder(observed), state.epoch(), now));
         switch (observed.key()) {
             case LeaderKey.Held held -> evidence.add(new Evidence.LeaderKeyHeld(held.holder(), held.revision(), now));
             case LeaderKey.Absent absent -> evidence.add(new Evidence.LeaderKeyAbsent(absent.revision(), now));
@@ -381,8 +377,7 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
         }
         state.instances().keySet().forEach(id -> evidence.add(evidenceOf(id)));
         JournalGap.newerConfiguration(state, observed).map(this::evidenceOf).ifPresent(evidence::add);
-        observed
-                .applied()
+        observed.applied()
                 .filter(_ -> JournalGap.needsInventory(state, observed))
                 .ifPresent(applied -> evidence.add(new Evidence.InventoryApplied(applied.at())));
         return evidence;

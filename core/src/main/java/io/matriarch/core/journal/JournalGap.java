@@ -43,8 +43,7 @@ public final class JournalGap {
                 && state.leader().isPresent()
                 && state.instances().keySet().stream()
                         .anyMatch(id -> observed.node(id).report().isEmpty())
-                && observed
-                        .attachedSince()
+                && observed.attachedSince()
                         .filter(first -> !now.isBefore(
                                 first.plus(Timings.of(state.settings()).tolerance())))
                         .isEmpty();
@@ -60,8 +59,7 @@ public final class JournalGap {
                 && state.handover().isEmpty()
                 && state.leader()
                         .filter(leader -> leader.since().isBefore(observed.startedAt()))
-                        .filter(leader -> observed
-                                .node(leader.instance())
+                        .filter(leader -> observed.node(leader.instance())
                                 .report()
                                 .filter(report -> !report.accepted().equals(Epoch.NONE)
                                         && report.accepted().isBefore(leader.epoch()))
@@ -82,8 +80,7 @@ public final class JournalGap {
     private static boolean hasEarlierData(ClusterState state, Observations observed) {
         return EarlierData.concerns(state)
                 && state.instances().keySet().stream()
-                        .anyMatch(id -> observed
-                                .node(id)
+                        .anyMatch(id -> observed.node(id)
                                 .currentReport()
                                 .flatMap(report -> report.postgres().system())
                                 .isPresent());
@@ -112,8 +109,7 @@ public final class JournalGap {
 
     /** The highest epoch of the journal, etcd and the agents. An epoch is in the journal before it is anywhere else. */
     static Epoch highestEpoch(ClusterState state, Observations observed) {
-        var highest =
-                state.epoch().isBefore(observed.recordedEpoch()) ? observed.recordedEpoch() : state.epoch();
+        var highest = state.epoch().isBefore(observed.recordedEpoch()) ? observed.recordedEpoch() : state.epoch();
         for (var node : observed.nodes().values()) {
             var accepted = node.report().map(AgentReport::accepted).orElse(Epoch.NONE);
             highest = highest.isBefore(accepted) ? accepted : highest;

@@ -213,8 +213,7 @@ public final class JournalRecovery {
 
     /** An instance is dropped only if neither the hosts nor the inventory know it: it was removed after the journal's last event. */
     private List<ClusterEvent> membershipChanges(NewerConfiguration newer) {
-        var declared =
-                observed.applied().map(Observations.Applied::instances).orElse(List.of());
+        var declared = observed.applied().map(Observations.Applied::instances).orElse(List.of());
         var events = new ArrayList<ClusterEvent>();
         for (var id : state.instances().keySet()) {
             if (!declared.contains(id) && Member.of(id, newer.members()).isEmpty()) {

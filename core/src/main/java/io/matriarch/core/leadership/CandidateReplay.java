@@ -50,14 +50,12 @@ public final class CandidateReplay {
     /** Whether the candidate is slow rather than stuck. */
     static boolean advances(ClusterState state, Observations observed, LeadershipChange change, Instant now) {
         return storage(observed, change).filter(StorageReport::replaying).isPresent()
-                && observed
-                        .node(change.subject())
+                && observed.node(change.subject())
                         .reportedAfter(now.minus(Timings.of(state.settings()).tolerance()));
     }
 
     private static Optional<StorageReport> storage(Observations observed, LeadershipChange change) {
-        return observed
-                .node(change.subject())
+        return observed.node(change.subject())
                 .currentReport()
                 .filter(word -> word.accepted().equals(change.epoch()))
                 .flatMap(AgentReport::storage);

@@ -81,8 +81,7 @@ final class DetachProgress implements ChangeProgress {
     }
 
     private boolean servesUnaware() {
-        return observed
-                        .node(change.from())
+        return observed.node(change.from())
                         .currentReport()
                         .filter(word -> word.servesWrites() && !word.commitsWait())
                         .isPresent()

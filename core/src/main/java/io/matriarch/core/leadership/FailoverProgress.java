@@ -108,8 +108,7 @@ final class FailoverProgress implements ChangeProgress {
         return state.suspicion().isPresent()
                 && observed.isHeldBy(leader)
                 && !FreeSpace.isExhausted(observed.node(leader))
-                && observed
-                        .node(leader)
+                && observed.node(leader)
                         .currentReport()
                         .filter(word -> word.servesWrites() && word.accepted().isBefore(change.epoch()))
                         .isPresent();
@@ -128,8 +127,7 @@ final class FailoverProgress implements ChangeProgress {
                 .isPresent();
         return isRenewed
                 && state.suspicion().isPresent()
-                && observed
-                        .node(leader)
+                && observed.node(leader)
                         .currentReport()
                         .filter(word ->
                                 word.postgres().isStopped() || !word.accepted().isBefore(change.epoch()))

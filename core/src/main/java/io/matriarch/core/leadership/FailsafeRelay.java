@@ -89,8 +89,7 @@ public final class FailsafeRelay {
     private boolean isAboutToBeReplaced(InstanceId primary) {
         return !state.paused()
                 && observed.key() instanceof LeaderKey.Absent
-                && observed
-                        .node(primary)
+                && observed.node(primary)
                         .postgres()
                         .filter(FrozenPrimary::isShownBy)
                         .isPresent()

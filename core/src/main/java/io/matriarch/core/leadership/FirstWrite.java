@@ -63,8 +63,7 @@ public final class FirstWrite {
     }
 
     private static boolean isAcknowledged(Observations observed, LeadershipChange.Failover failover) {
-        return observed
-                .node(failover.to())
+        return observed.node(failover.to())
                 .currentReport()
                 .filter(AgentReport::servesWrites)
                 .filter(report -> report.heldEpoch().equals(Optional.of(failover.epoch())))

@@ -112,8 +112,8 @@ public record LeaderChangeOperation(DecisionContext context, LeadershipChange ch
                     context, "the cluster's registration; its files stay on the hosts"));
         }
         return OperationEndings.aborted(change, Ending.BY_OPERATOR, context.now())
-                .filter(_ -> abort().isEmpty()
-                        && context.observed().recordedEpoch().isBefore(change.epoch()))
+                .filter(_ ->
+                        abort().isEmpty() && context.observed().recordedEpoch().isBefore(change.epoch()))
                 .map(event -> withoutPrimary(event)
                         .orElseGet(() -> Ending.atOnce(
                                 "this attempt; there may be no writes until a primary is chosen again"

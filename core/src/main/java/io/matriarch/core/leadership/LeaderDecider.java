@@ -48,8 +48,7 @@ public record LeaderDecider(ClusterState state, Observations observed, Instant n
                     "its leader %s is unhealthy; use `matriarch failover` instead".formatted(leader.instance())));
         }
         if (!state.isStandby()
-                && !new PrimaryLease(new DecisionContext(state, observed, now, ids), leader.instance())
-                        .isRenewed()) {
+                && !new PrimaryLease(new DecisionContext(state, observed, now, ids), leader.instance()).isRenewed()) {
             return new Decision.Refused(new Refusal.NotReady(
                     state.name(),
                     "its primary %s cannot renew its lease, so it could be stopped before its last WAL is shipped; restore its connection to etcd"
@@ -155,8 +154,8 @@ public record LeaderDecider(ClusterState state, Observations observed, Instant n
         var standbys = FailoverPolicy.detachable(state, leader, observed, now);
         var refusal = command.candidate().flatMap(candidate -> refusalOfCandidate(leader, candidate));
         if (refusal.isPresent() || standbys.isEmpty()) {
-            return new Decision.Refused(refusal.orElseGet(() -> new Refusal.NoCandidate(
-                    List.of(FailoverPolicy.quorumExplanation(state, leader, observed, now)))));
+            return new Decision.Refused(refusal.orElseGet(() ->
+                    new Refusal.NoCandidate(List.of(FailoverPolicy.quorumExplanation(state, leader, observed, now)))));
         }
         var operation = ids.next();
         return new Decision.Accepted(

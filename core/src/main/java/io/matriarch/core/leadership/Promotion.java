@@ -9,7 +9,6 @@ import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
 import io.matriarch.protocol.id.Epoch;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.leadership.LeadershipChange;

@@ -52,8 +52,7 @@ record RecoveredFailover(
     }
 
     private boolean isStoppedOrTold(InstanceId leader) {
-        return observed
-                .node(leader)
+        return observed.node(leader)
                 .currentReport()
                 .filter(word -> word.postgres().isStopped() || !word.accepted().isBefore(change.epoch()))
                 .isPresent();
@@ -84,8 +83,7 @@ record RecoveredFailover(
 
     private boolean hasCandidateReportedSince(InstanceId rival) {
         var chosen = observed.node(change.to()).reportedAt();
-        return observed
-                .node(rival)
+        return observed.node(rival)
                 .reportedAt()
                 .filter(at -> chosen.filter(since -> !since.isBefore(at)).isPresent())
                 .isPresent();
@@ -105,8 +103,7 @@ record RecoveredFailover(
 
     /** The server of {@code id}, if it accepts no writes and its agent has not received the change. */
     private Optional<PostgresReport> serverIfUntold(InstanceId id) {
-        return observed
-                .node(id)
+        return observed.node(id)
                 .currentReport()
                 .filter(word -> word.accepted().isBefore(change.epoch()))
                 .map(AgentReport::postgres)

@@ -23,8 +23,7 @@ public record SwitchoverLease(DecisionContext context, LeadershipChange.Switchov
                             ? "etcd is unreachable: " + why
                             : change.from() + " no longer holds the leader key");
         }
-        return observed
-                .node(change.to())
+        return observed.node(change.to())
                 .currentReport()
                 .flatMap(AgentReport::ailment)
                 .filter(AgentReport.HealthCondition.OUT_OF_REACH_OF_ETCD::equals)

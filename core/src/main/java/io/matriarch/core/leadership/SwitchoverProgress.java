@@ -85,11 +85,9 @@ final class SwitchoverProgress implements ChangeProgress {
         if (awaitsCheckpoint || !drain().allowsStop()) {
             // The synchronous set does not change during a switchover.
             if (!SyncPolicy.of(state.settings()).equals(SyncPolicy.DEFAULT)
-                    && observed
-                            .node(change.from())
+                    && observed.node(change.from())
                             .currentReport()
-                            .filter(report ->
-                                    report.commitsWait() || CommitWait.awaitsFirstStandby(observed, leader))
+                            .filter(report -> report.commitsWait() || CommitWait.awaitsFirstStandby(observed, leader))
                             .isPresent()
                     && state.standbys().standbys().stream()
                             .anyMatch(id -> !Streaming.isConfirmed(state, observed, id))) {
@@ -187,8 +185,7 @@ final class SwitchoverProgress implements ChangeProgress {
         return !state.isStandby()
                 && !(observed.key() instanceof LeaderKey.Unknown)
                 && observed.recordedEpoch().isBefore(change.epoch())
-                && observed
-                        .node(change.to())
+                && observed.node(change.to())
                         .report()
                         .filter(report -> report.heldEpoch().isEmpty())
                         .map(AgentReport::postgres)

@@ -1,10 +1,10 @@
 package io.matriarch.core.observation;
 
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.etcd.EtcdMove;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.matriarch.core.observation;
 
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -33,7 +33,8 @@ public record Observations(
         LeaderKey key,
         Instant keySince,
         Epoch recordedEpoch,
-        Optional<Applied> applied) implements ObservationsBuilder.With {
+        Optional<Applied> applied)
+        implements ObservationsBuilder.With {
 
     /** When an inventory was applied, and which instances it declares. */
     public record Applied(Instant at, List<InstanceId> instances) {
@@ -126,7 +127,10 @@ public record Observations(
     }
 
     public Observations keySeen(LeaderKey answer, Instant at) {
-        return with().key(answer).keySince(isSameAnswer(key, answer) ? keySince : at).recordedEpoch(latest(recordedEpoch, answer)).build();
+        return with().key(answer)
+                .keySince(isSameAnswer(key, answer) ? keySince : at)
+                .recordedEpoch(latest(recordedEpoch, answer))
+                .build();
     }
 
     /** The same for a decider that takes over at {@code at}, and has been listening before. */

@@ -196,9 +196,40 @@ public final class RecordedObservations {
             Optional<StorageReport> storage,
             Optional<ArchiveReport> archive) {
         var disk = report.freeBytes().map(free -> new ResourceHeadroom.Disk(free, free));
-        var server = new PostgresReport(report.state(), report.role(), report.system(), report.timeline(), report.position(), report.replayed(), report.upstream(), List.of(), Optional.empty(), report.failure()).with().supplies(ResourceHeadroom.UNKNOWN.withDisks(disk, disk)).parameters(report.slots().map(ParameterReport.NONE::with)).build();
-        return new AgentReport(0, instance, report.accepted(), server, report.heldEpoch(), report.authority().orElse(Duration.ZERO), Optional.empty(), List.of(), Optional.empty()).with().pledged(report.pledged()).ailment(report.ailment()).appeal(report.failsafeFor()
+        var server = new PostgresReport(
+                        report.state(),
+                        report.role(),
+                        report.system(),
+                        report.timeline(),
+                        report.position(),
+                        report.replayed(),
+                        report.upstream(),
+                        List.of(),
+                        Optional.empty(),
+                        report.failure())
+                .with()
+                .supplies(ResourceHeadroom.UNKNOWN.withDisks(disk, disk))
+                .parameters(report.slots().map(ParameterReport.NONE::with))
+                .build();
+        return new AgentReport(
+                        0,
+                        instance,
+                        report.accepted(),
+                        server,
+                        report.heldEpoch(),
+                        report.authority().orElse(Duration.ZERO),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty())
+                .with()
+                .pledged(report.pledged())
+                .ailment(report.ailment())
+                .appeal(report.failsafeFor()
                         .map(leader -> new FailsafeRequest(
-                                leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false))).archive(archive).probe(report.probe()).storage(storage).build();
+                                leader, report.accepted(), 0, 0, Duration.ZERO, Duration.ZERO, false)))
+                .archive(archive)
+                .probe(report.probe())
+                .storage(storage)
+                .build();
     }
 }

@@ -21,8 +21,7 @@ public final class ReportIntake {
     private static NodeView standby(
             ClusterState state, Observations observed, InstanceId id, NodeView standby, Instant now) {
         return state.leader()
-                        .filter(leader ->
-                                Streaming.isConfirmed(state, observed.node(leader.instance()), id, standby))
+                        .filter(leader -> Streaming.isConfirmed(state, observed.node(leader.instance()), id, standby))
                         .isPresent()
                 ? standby.streaming(now)
                 : standby;

@@ -26,17 +26,15 @@ public final class Streaming {
         var leader = observed.node(state.leader().get().instance());
         return isConfirmed(state, leader, instance, observed.node(instance))
                 || CascadingReplication.upstreamOf(state, instance)
-                        .filter(relay -> isCascaded(
-                                state, leader, observed.node(relay.id()), instance, observed.node(instance)))
+                        .filter(relay ->
+                                isCascaded(state, leader, observed.node(relay.id()), instance, observed.node(instance)))
                         .isPresent();
     }
 
     /** The same, by a recent report of {@code instance}. The last one of a host that has just been lost still says that it streams. */
-    public static boolean isConfirmedNow(
-            ClusterState state, Observations observed, InstanceId instance, Instant now) {
+    public static boolean isConfirmedNow(ClusterState state, Observations observed, InstanceId instance, Instant now) {
         var recently = now.minus(Timings.of(state.settings()).silence().multipliedBy(2));
-        return isConfirmed(state, observed, instance)
-                && observed.node(instance).reportedAfter(recently);
+        return isConfirmed(state, observed, instance) && observed.node(instance).reportedAfter(recently);
     }
 
     /** For a cascading standby: its upstream receives WAL on the primary's timeline, and confirms it. */

@@ -117,8 +117,8 @@ record MemberEffects(PlanDraft plan) {
             plan.clients("every connection is closed, and no new one is accepted");
             plan.harm(Harm.Kind.STOPS_CLUSTER, name, "stops the whole cluster " + name);
             all.stream().filter(_ -> removal.deleteData()).forEach(this::delete);
-            var unreachable = plan.before.members(
-                    id -> !plan.before.observed().node(id).isAttached());
+            var unreachable =
+                    plan.before.members(id -> !plan.before.observed().node(id).isAttached());
             if (!unreachable.isEmpty()) {
                 plan.warn((removal.deleteData()
                                 ? "the other members' data are deleted at once, and the removal waits for the unreachable %s"

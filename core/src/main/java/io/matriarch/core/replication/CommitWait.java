@@ -44,8 +44,7 @@ public record CommitWait(DecisionContext context, Leadership leader) implements 
 
     /** Until a standby has caught up once, the agent's heartbeat writes wait for none, and so do not show that commits do. */
     public static boolean awaitsFirstStandby(Observations observed, Leadership leader) {
-        return observed
-                .standbysOf(leader.epoch())
+        return observed.standbysOf(leader.epoch())
                 .filter(stored -> stored.record().former().contains(StandbySet.NONE))
                 .isPresent();
     }

@@ -9,7 +9,6 @@ import io.matriarch.protocol.event.ConsumerEvents.ConsumerUnverified;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.ConsumerFinding;
 import io.matriarch.protocol.state.ClusterState;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +46,7 @@ public final class ConsumerProgress {
     }
 
     /** Only those of the recorded timeline, because the state keeps no others. */
-    private static Stream<ConsumerFinding> reported(
-            ClusterState state, Observations observed, Condition.Code code) {
+    private static Stream<ConsumerFinding> reported(ClusterState state, Observations observed, Condition.Code code) {
         return state.leader().stream()
                 .flatMap(leader -> observed.node(leader.instance()).currentReport().stream()
                         .flatMap(report -> ConsumerFinding.in(Condition.in(report), code).stream())

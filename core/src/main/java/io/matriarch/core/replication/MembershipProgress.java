@@ -29,8 +29,7 @@ public final class MembershipProgress {
 
     private MembershipProgress() {}
 
-    public static List<ClusterEvent> events(
-            ClusterState state, Observations observed, Timings timings, Instant now) {
+    public static List<ClusterEvent> events(ClusterState state, Observations observed, Timings timings, Instant now) {
         var events = new ArrayList<ClusterEvent>();
         for (var instance : state.instances().values()) {
             if (!state.isLedBy(instance.id()) && instance.task().isEmpty()) {
@@ -94,8 +93,7 @@ public final class MembershipProgress {
             ClusterState state, Observations observed, NodeView node, Timings timings, Instant now) {
         var leader = state.leader();
         if (leader.isEmpty()
-                || !(observed.node(leader.get().instance()).contact()
-                        instanceof Contact.Attached(var confirming))) {
+                || !(observed.node(leader.get().instance()).contact() instanceof Contact.Attached(var confirming))) {
             return false;
         }
         // A primary whose agent is late confirms nothing, and may itself be the one that has failed.

@@ -34,10 +34,6 @@ public final class SlotReadiness {
     }
 
     private static SlotReport slots(Observations observed, InstanceId instance) {
-        return observed
-                .node(instance)
-                .postgres()
-                .map(PostgresReport::userSlots)
-                .orElse(SlotReport.NONE);
+        return observed.node(instance).postgres().map(PostgresReport::userSlots).orElse(SlotReport.NONE);
     }
 }

@@ -77,8 +77,7 @@ public final class SyncStandbyChoice {
                 || SyncPolicy.of(state.settings()).strict()) {
             return Optional.empty();
         }
-        return observed
-                .standbysOf(leader.epoch())
+        return observed.standbysOf(leader.epoch())
                 .map(stored -> stored.record().current())
                 .filter(set -> !set.isEmpty() && state.instances().keySet().containsAll(set.standbys()))
                 .map(set -> new StandbySetChosen(leader.epoch(), set, "etcd records this set", now));
@@ -121,8 +120,7 @@ public final class SyncStandbyChoice {
 
     private static boolean lags(ClusterState state, Observations observed, InstanceId standby) {
         return !SyncPolicy.of(state.settings()).strict()
-                && observed
-                        .node(state.leader().orElseThrow().instance())
+                && observed.node(state.leader().orElseThrow().instance())
                         .report()
                         .filter(report -> report.showsLagOf(standby))
                         .isPresent();
@@ -139,8 +137,7 @@ public final class SyncStandbyChoice {
      * Until a promotable standby streams, it is better to have commits acknowledged by one that is never promoted than
      * to let them wait.
      */
-    private static boolean doesCandidateStream(
-            ClusterState state, Observations observed, SortedSet<InstanceId> there) {
+    private static boolean doesCandidateStream(ClusterState state, Observations observed, SortedSet<InstanceId> there) {
         return there.stream()
                 .filter(id -> HostEligibility.of(state, id).asSynchronous().mayBePromoted())
                 .anyMatch(id -> Streaming.isConfirmed(state, observed, id));
@@ -156,8 +153,7 @@ public final class SyncStandbyChoice {
             ClusterState state, InstanceState instance, Observations observed, Timings timings, Instant now) {
         return instance.task().filter(task -> task.kind().removes()).isPresent()
                 || isLostPredecessor(state, instance, observed)
-                || MembershipProgress.hasStoppedStreaming(
-                        state, observed, observed.node(instance.id()), timings, now);
+                || MembershipProgress.hasStoppedStreaming(state, observed, observed.node(instance.id()), timings, now);
     }
 
     /** With two instances a new primary begins by waiting for the old one, whose loss the failover has established already. */

@@ -258,8 +258,8 @@ public final class RolloutProgress {
                 .map(InstanceState::id)
                 .filter(id -> Streaming.isConfirmed(state, observed, id))
                 .filter(this::isDone)
-                .sorted(Comparator.comparing((InstanceId id) ->
-                                observed.node(id).position().orElse(Lsn.ZERO))
+                .sorted(Comparator.comparing(
+                                (InstanceId id) -> observed.node(id).position().orElse(Lsn.ZERO))
                         .reversed())
                 .toList();
         if (successors.isEmpty()

@@ -10,7 +10,6 @@ import io.matriarch.protocol.event.RotationEvents.PasswordRotationAbandoned;
 import io.matriarch.protocol.event.RotationEvents.PasswordRotationCompleted;
 import io.matriarch.protocol.event.RotationEvents.PasswordRotationStarted;
 import io.matriarch.protocol.event.RotationEvents.PasswordsDistributed;
-import io.matriarch.protocol.id.IdGenerator;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.RoleName;
 import io.matriarch.protocol.leadership.Leadership;

@@ -287,8 +287,7 @@ public final class SiteProgress {
                 || state.suspicion().isEmpty()
                 || running.epoch().isBefore(state.leader().orElseThrow().epoch())
                 || observed.key() instanceof LeaderKey.Unknown
-                || observed
-                        .key()
+                || observed.key()
                         .standbys()
                         .filter(stored ->
                                 running.epoch().isBefore(stored.record().epoch()))

@@ -98,8 +98,7 @@ public final class MajorUpgradeDecider {
             return notReady(String.join("; ", obstacles));
         }
         var primary = state.leader().orElseThrow().instance();
-        var from = observed
-                .node(primary)
+        var from = observed.node(primary)
                 .postgres()
                 .flatMap(PostgresReport::version)
                 .map(MajorUpgradeDecider::major);

@@ -122,8 +122,7 @@ final class OfflineUpgrade {
         return isGone(id)
                 || state.instance(id).orElseThrow().spec().delay().isPresent()
                 || state.instance(id).orElseThrow().spec().patroni().nostream()
-                || observed
-                        .node(id)
+                || observed.node(id)
                         .currentReport()
                         .flatMap(report -> report.postgres().replayed())
                         .filter(this::isAtEnd)
@@ -287,8 +286,7 @@ final class OfflineUpgrade {
     }
 
     Optional<Timeline> startedOn() {
-        return observed
-                .node(leader().instance())
+        return observed.node(leader().instance())
                 .currentReport()
                 .filter(report -> report.servesWrites() && report.heldEpoch().equals(Optional.of(state.epoch())))
                 .flatMap(report -> report.postgres().timeline());
@@ -299,8 +297,7 @@ final class OfflineUpgrade {
         if (startedOn().isPresent()) {
             return "%s is primary on PostgreSQL %s".formatted(leader, version);
         }
-        var why = observed
-                .node(leader)
+        var why = observed.node(leader)
                 .currentReport()
                 .map(report -> report.obstacle().orElse("its agent reports no error"));
         return "%s did not start on PostgreSQL %s: %s"
@@ -553,8 +550,7 @@ final class OfflineUpgrade {
 
     /** Its server, if its agent has stored the current epoch and says that it is stopped. */
     Optional<PostgresReport> stopped(InstanceId id) {
-        return observed
-                .node(id)
+        return observed.node(id)
                 .currentReport()
                 .filter(report -> report.accepted().equals(state.epoch()))
                 .map(AgentReport::postgres)

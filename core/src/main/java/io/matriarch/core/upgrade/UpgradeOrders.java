@@ -37,14 +37,27 @@ public final class UpgradeOrders {
         }
         if (state.isLedBy(id)) {
             var isOldVersion = upgrade.phase() == UpgradePhase.RESTARTING;
-            return Optional.of(new Assignment.Lead(state.epoch(), false, state.system(), upgrade.endOfWal().filter(_ -> isOldVersion), Optional.of(new Assignment.Quorum(state.standbys(), Optional.empty()))
-                            .filter(_ -> state.isQuorum())).withTimeline(Optional.of(leader.timeline()).filter(timeline -> timeline.value() > 2)));
+            return Optional.of(new Assignment.Lead(
+                            state.epoch(),
+                            false,
+                            state.system(),
+                            upgrade.endOfWal().filter(_ -> isOldVersion),
+                            Optional.of(new Assignment.Quorum(state.standbys(), Optional.empty()))
+                                    .filter(_ -> state.isQuorum()))
+                    .withTimeline(Optional.of(leader.timeline()).filter(timeline -> timeline.value() > 2)));
         }
         // A standby goes on receiving WAL as it did, until it is held too.
         var upstream = CascadingReplication.upstreamOf(state, id)
                 .or(() -> state.instance(leader.instance()))
                 .orElseThrow();
-        var follow = new Assignment.Follow(state.epoch(), leader.instance(), state.instance(leader.instance()).orElseThrow().spec().address(), state.settings().port(), false, state.system()).withQuorum(state.isQuorum());
+        var follow = new Assignment.Follow(
+                        state.epoch(),
+                        leader.instance(),
+                        state.instance(leader.instance()).orElseThrow().spec().address(),
+                        state.settings().port(),
+                        false,
+                        state.system())
+                .withQuorum(state.isQuorum());
         return Optional.of(
                 state.isLedBy(upstream.id())
                         ? follow

@@ -78,8 +78,7 @@ public final class UpgradeRollback {
         if (observed.key() instanceof LeaderKey.Unknown) {
             return Optional.of("etcd is unreachable");
         }
-        var isIntact = observed
-                .node(fallback())
+        var isIntact = observed.node(fallback())
                 .currentReport()
                 .filter(report -> !LostHosts.isUntouched(upgrade, fallback())
                         || report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
@@ -123,8 +122,7 @@ public final class UpgradeRollback {
 
     /** pg_upgrade continues the WAL a few segments after its old end, so the distance is an upper bound. */
     public String loss() {
-        var bytes = observed
-                .node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
+        var bytes = observed.node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
                 .currentReport()
                 .flatMap(report -> report.postgres().position())
                 .flatMap(end -> upgrade.endOfWal().map(end::bytesAheadOf));
@@ -162,8 +160,7 @@ public final class UpgradeRollback {
     private boolean isNotAwaited(InstanceId id) {
         return context.isLost(id)
                 || (context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT)
-                        && observed
-                                .node(id)
+                        && observed.node(id)
                                 .postgres()
                                 .filter(PostgresReport::isWritable)
                                 .isEmpty());
@@ -289,8 +286,7 @@ public final class UpgradeRollback {
             return Optional.of(List.<ClusterEvent>of())
                     .filter(_ -> !context.hasLasted(upgrade.since(), LostHosts.UPGRADE_START_TIMEOUT));
         }
-        return observed
-                .standbysOf(observed.recordedEpoch())
+        return observed.standbysOf(observed.recordedEpoch())
                 .filter(stored -> observed.recordedEpoch().isBefore(state.epoch()) && hasLastSet(stored.record()))
                 .flatMap(stored -> withEveryCommit(stored.record()))
                 .map(id -> observed.key() instanceof LeaderKey.Absent ? replacingPrimaryBy(id) : List.of());
@@ -382,16 +378,14 @@ public final class UpgradeRollback {
     private Optional<InstanceId> newestUpgraded() {
         var system = upgrade.upgraded().map(UpgradedData::system);
         return context.members(id -> !id.equals(fallback()) && !upgrade.orders().containsKey(id)).stream()
-                .filter(id -> observed
-                        .node(id)
+                .filter(id -> observed.node(id)
                         .currentReport()
                         .flatMap(report -> report.postgres().system())
                         .equals(system))
                 .max(Comparator.comparing(this::timelineOf)
                         .thenComparing(upgrade.pooler()::equals)
                         // A stopped server reports no position, and no role unless it is a standby.
-                        .thenComparing(id -> observed
-                                .node(id)
+                        .thenComparing(id -> observed.node(id)
                                 .postgres()
                                 .flatMap(PostgresReport::role)
                                 .isEmpty())
@@ -399,11 +393,7 @@ public final class UpgradeRollback {
     }
 
     private Timeline timelineOf(InstanceId id) {
-        return observed
-                .node(id)
-                .postgres()
-                .flatMap(PostgresReport::timeline)
-                .orElse(new Timeline(1));
+        return observed.node(id).postgres().flatMap(PostgresReport::timeline).orElse(new Timeline(1));
     }
 
     private UpgradeTransition returnTo(InstanceId id) {

@@ -78,7 +78,8 @@ class BackupTimesTest {
                         LONG_AGO,
                         soon))
                 .isEmpty();
-        var gap = new ArchiveReport(archive().backups(), Optional.empty(), Optional.empty()).withGoesOnFrom(Optional.of("000000020000000000000009"));
+        var gap = new ArchiveReport(archive().backups(), Optional.empty(), Optional.empty())
+                .withGoesOnFrom(Optional.of("000000020000000000000009"));
         assertThat(BackupTimes.due(
                         BackupSpec.LOCAL.withS3(Optional.of(bucket)),
                         ledSince,

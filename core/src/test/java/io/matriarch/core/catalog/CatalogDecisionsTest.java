@@ -1,9 +1,9 @@
 package io.matriarch.core.catalog;
 
-import io.matriarch.core.decision.DecisionContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.backup.RecoveryTarget;
@@ -199,7 +199,8 @@ class CatalogDecisionsTest {
         var scene = Scene.aCluster().commanded(apply(WITHOUT_SHOP, SHOP_EXISTS));
         var later = scene.now().plus(CatalogProgress.LIMIT).plusSeconds(1);
 
-        assertThat(CatalogProgress.message(DecisionContext.preview(scene.state(), scene.observed(), later))).isEmpty();
+        assertThat(CatalogProgress.message(DecisionContext.preview(scene.state(), scene.observed(), later)))
+                .isEmpty();
         assertThat(CatalogProgress.events(DecisionContext.preview(scene.state(), scene.observed(), later)))
                 .singleElement()
                 .isInstanceOf(CatalogChangeAbandoned.class);
@@ -260,7 +261,9 @@ class CatalogDecisionsTest {
         var settings = scene.state().settings();
         return scene.withParameters(
                 1,
-                new ParameterReport(Optional.of(settings.parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>()).withContents(Optional.of(
+                new ParameterReport(
+                                Optional.of(settings.parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>())
+                        .withContents(Optional.of(
                                 new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of()).with(report))));
     }
 

@@ -62,7 +62,8 @@ class ClockCorrectionTest {
 
         scene.postgresCrashes(1, "0/5000000").react();
 
-        assertThat(watch.correction(DecisionContext.preview(scene.state(), scene.observed(), later), Duration.ofHours(1)))
+        assertThat(watch.correction(
+                        DecisionContext.preview(scene.state(), scene.observed(), later), Duration.ofHours(1)))
                 .isEmpty();
     }
 

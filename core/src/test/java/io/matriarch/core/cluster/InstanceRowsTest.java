@@ -33,7 +33,23 @@ class InstanceRowsTest {
 
     private Observations saying(Optional<String> obstacle, List<String> troubles) {
         var last = scene.observed().node(instance(1)).report().orElseThrow();
-        var next = new AgentReport(last.sequence() + 1, last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), obstacle).with().pledged(last.pledged()).ailment(last.ailment()).troubles(troubles).appeal(last.appeal()).archive(last.archive()).build()
+        var next = new AgentReport(
+                        last.sequence() + 1,
+                        last.instance(),
+                        last.accepted(),
+                        last.postgres(),
+                        last.heldEpoch(),
+                        last.authority(),
+                        last.activity(),
+                        last.outcomes(),
+                        obstacle)
+                .with()
+                .pledged(last.pledged())
+                .ailment(last.ailment())
+                .troubles(troubles)
+                .appeal(last.appeal())
+                .archive(last.archive())
+                .build()
                 .withConditions(Optional.of(troubles.stream()
                         .map(text -> Condition.of(Condition.Code.SIDECAR_FAILING, text))
                         .toList()));

@@ -68,7 +68,10 @@ final class IntegrityDecisionsTest {
         assertThat(scene.recorded())
                 .filteredOn(PageDamageChanged.class::isInstance)
                 .hasSize(1);
-        assertThat(InstanceRows.of(scene.state(), scene.observed()).get(1).note().orElseThrow())
+        assertThat(InstanceRows.of(scene.state(), scene.observed())
+                        .get(1)
+                        .note()
+                        .orElseThrow())
                 .contains("checksum failure");
         assertThat(scene.decide(new ClusterCommand.Switchover(Optional.of(instance(2)))))
                 .isInstanceOf(Decision.Refused.class)
@@ -197,7 +200,8 @@ final class IntegrityDecisionsTest {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         assertThat(deadline).isAfter(nightly.now()).asString().endsWith("T03:00:00Z");
-        assertThat(calendar.advance(DecisionContext.preview(nightly.state(), nightly.observed(), deadline.minusMillis(1)))
+        assertThat(calendar.advance(
+                                DecisionContext.preview(nightly.state(), nightly.observed(), deadline.minusMillis(1)))
                         .events())
                 .isEmpty();
         var justAfter = DecisionContext.preview(nightly.state(), nightly.observed(), deadline.plusMillis(1));

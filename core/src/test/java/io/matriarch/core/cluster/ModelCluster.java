@@ -341,9 +341,24 @@ public final class ModelCluster {
         var server = host.server(
                 source, host.upstream.filter(id -> host.streamsFrom(host(id))).isPresent(), links);
         var held = holder.filter(host.id::equals).map(_ -> taken);
-        var report = new AgentReport(++counter, host.id, host.accepted, host.running ? server.with(parameters()) : server, held, held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO, Optional.empty(), host.outcomes, Optional.empty()).with().pledged(host.pledged).ailment(Optional.of(AgentReport.HealthCondition.COMMITS_WAIT)
-                        .filter(_ -> host.runsAsPrimary() && commitsWait(host))).troubles(Handover.keepsHandsOff(state, host.id) ? List.of(AgentReport.HANDS_OFF) : List.of()).probe(source.filter(_ -> host(host.upstream.orElseThrow()).lost)
-                        .map(address -> new HostProbe(address, HostProbe.Result.NO_ANSWER))).build();
+        var report = new AgentReport(
+                        ++counter,
+                        host.id,
+                        host.accepted,
+                        host.running ? server.with(parameters()) : server,
+                        held,
+                        held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO,
+                        Optional.empty(),
+                        host.outcomes,
+                        Optional.empty())
+                .with()
+                .pledged(host.pledged)
+                .ailment(Optional.of(AgentReport.HealthCondition.COMMITS_WAIT)
+                        .filter(_ -> host.runsAsPrimary() && commitsWait(host)))
+                .troubles(Handover.keepsHandsOff(state, host.id) ? List.of(AgentReport.HANDS_OFF) : List.of())
+                .probe(source.filter(_ -> host(host.upstream.orElseThrow()).lost)
+                        .map(address -> new HostProbe(address, HostProbe.Result.NO_ANSWER)))
+                .build();
         if (Handover.keepsHandsOff(state, host.id)) {
             report = report.withConditions(
                     Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
@@ -352,8 +367,11 @@ public final class ModelCluster {
     }
 
     private ParameterReport parameters() {
-        var contents = new DatabaseObjectsReport("", List.of()).withPasswords(state.rotation().map(rotation -> rotation.step().mark()));
-        return new ParameterReport(Optional.of(state.settings().parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>()).withContents(Optional.of(contents));
+        var contents = new DatabaseObjectsReport("", List.of())
+                .withPasswords(state.rotation().map(rotation -> rotation.step().mark()));
+        return new ParameterReport(
+                        Optional.of(state.settings().parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>())
+                .withContents(Optional.of(contents));
     }
 
     private List<InstanceId> streamingFrom(ModelHost primary) {

@@ -1,11 +1,11 @@
 package io.matriarch.core.cluster;
 
-import io.matriarch.core.decision.DecisionContext;
 import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.decision.Decision;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.instance.TaskProgress;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.agent.Assignment;
@@ -99,8 +99,8 @@ class RestoreProgressTest {
         scene.workEnded(1, operation(scene), Optional.empty()).react();
 
         assertThat(scene.state().change()).isEmpty();
-        var waiting =
-                RunningOperations.of(scene.state(), scene.observed(), scene.now()).getFirst();
+        var waiting = RunningOperations.of(scene.state(), scene.observed(), scene.now())
+                .getFirst();
         assertThat(waiting.progress().waitsFor()).startsWith("etcd");
         assertThat(scene.decide(waiting.exits().getFirst().command())).isInstanceOf(Decision.Accepted.class);
 
@@ -169,7 +169,8 @@ class RestoreProgressTest {
                 .operation();
         scene.agentVanishes(1).leaseRunsOut().workEnded(2, restore, Optional.empty());
 
-        assertThat(TaskProgress.events(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), _ -> true))
+        assertThat(TaskProgress.events(
+                        DecisionContext.preview(scene.state(), scene.observed(), scene.now()), _ -> true))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         InstanceTaskFailed.class,

@@ -283,7 +283,8 @@ class StandbyClusterTest {
     void neitherIsALeaderWaitedForThatStandsStill() {
         var scene = aStandbyClusterOf(OUTSIDE).commanded(declaredWithoutUpstream());
         scene.after(Duration.ofSeconds(21));
-        var standby = scene.standbyAt(1, "0/3000000").observed().node(instance(1)).postgres();
+        var standby =
+                scene.standbyAt(1, "0/3000000").observed().node(instance(1)).postgres();
         scene.standbyAt(2, "0/3000000").standbyAt(3, "0/3000000");
         scene.report(1, silent(standby.orElseThrow()), Optional.of(new Epoch(2)))
                 .react()

@@ -140,10 +140,12 @@ class SyncStandbyChoiceTest {
 
     private static Scene declared(SyncPolicy policy, int priorityOfTheThird) {
         var scene = Scene.aQuorumCluster();
-        var tags = new PatroniTags(false, false, false, false, Optional.empty()).withOthers(Optional.of(new TreeMap<>(Map.of("sync_priority", String.valueOf(priorityOfTheThird)))));
+        var tags = new PatroniTags(false, false, false, false, Optional.empty())
+                .withOthers(Optional.of(new TreeMap<>(Map.of("sync_priority", String.valueOf(priorityOfTheThird)))));
         var instances = new ArrayList<>(Scene.declaration().instances());
         var third = instances.removeLast();
-        instances.add(new InstanceSpec(third.id(), third.address(), third.role()).withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))));
+        instances.add(new InstanceSpec(third.id(), third.address(), third.role())
+                .withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))));
         return scene.commanded(new ClusterCommand.Apply(new ClusterSpec(
                         Scene.CLUSTER, policy.declaredIn(scene.state().settings()), instances)))
                 .react();
@@ -160,7 +162,10 @@ class SyncStandbyChoiceTest {
     }
 
     private static String note(Scene scene) {
-        return InstanceRows.of(scene.state(), scene.observed()).getFirst().note().orElse("");
+        return InstanceRows.of(scene.state(), scene.observed())
+                .getFirst()
+                .note()
+                .orElse("");
     }
 
     private static String warning(Scene scene, ClusterCommand command) {

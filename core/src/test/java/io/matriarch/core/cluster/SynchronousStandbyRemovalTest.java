@@ -27,8 +27,11 @@ final class SynchronousStandbyRemovalTest {
     @Test
     void deletesTheDataOnceTheOtherStandbyHasItsCommits() {
         var state = scene.state();
-        var changing =
-                scene.observed().standbysOf(state.epoch()).orElseThrow().record().towards(state.standbys(), instance(1));
+        var changing = scene.observed()
+                .standbysOf(state.epoch())
+                .orElseThrow()
+                .record()
+                .towards(state.standbys(), instance(1));
         assertThat(work()).isEmpty();
 
         scene.etcdFallsSilent();

@@ -49,7 +49,8 @@ class TagsTest {
 
     private static InstanceSpec with(InstanceSpec spec, DeclaredRole role, PatroniTags tags) {
         var all = new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags));
-        return new InstanceSpec(spec.id(), spec.address(), role).withTags(tags.equals(PatroniTags.NONE) ? Optional.empty() : Optional.of(all));
+        return new InstanceSpec(spec.id(), spec.address(), role)
+                .withTags(tags.equals(PatroniTags.NONE) ? Optional.empty() : Optional.of(all));
     }
 
     @Test

@@ -135,7 +135,10 @@ public final class UpgradingAgents {
                         ClusterDecider.RULES)
                 .map(Reaction::events)
                 .orElseGet(() -> MembershipProgress.events(
-                        scene.state(), scene.observed(), Timings.of(scene.state().settings()), now));
+                        scene.state(),
+                        scene.observed(),
+                        Timings.of(scene.state().settings()),
+                        now));
         events.forEach(scene::happened);
         assertThat(AgentReactions.mayDecideOn(scene.state()))
                 .isEqualTo(!scene.state().isOfflineForUpgrade());

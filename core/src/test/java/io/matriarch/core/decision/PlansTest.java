@@ -42,7 +42,8 @@ final class PlansTest {
     private static final ClusterCommand REMOVE_THIRD = new ClusterCommand.RemoveInstance(instance(3), false);
 
     private static PlannedDecision decide(Scene scene, CommandRequest request) {
-        var planned = PlannedDecision.of(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), request);
+        var planned =
+                PlannedDecision.of(DecisionContext.preview(scene.state(), scene.observed(), scene.now()), request);
         assertThat(planned.failure()).isEmpty();
         return planned;
     }

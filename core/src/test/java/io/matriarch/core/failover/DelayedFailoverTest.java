@@ -173,7 +173,11 @@ class DelayedFailoverTest {
     private static boolean isRunning(Scene scene) {
         var state = scene.state();
         return new DelayedFailover(
-                        state, state.leader().orElseThrow(), scene.observed(), Timings.of(state.settings()), scene.now())
+                        state,
+                        state.leader().orElseThrow(),
+                        scene.observed(),
+                        Timings.of(state.settings()),
+                        scene.now())
                 .isRunning();
     }
 

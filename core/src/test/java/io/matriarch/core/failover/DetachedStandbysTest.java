@@ -210,8 +210,8 @@ class DetachedStandbysTest {
 
     @Test
     void ofTwoThatHaveAllOfAStoppedLeaderThePreferredOneLeads() {
-        scene.happened(tagged(
-                3, new PatroniTags(false, false, false, false, Optional.empty()).withPriority(Optional.of(2))));
+        scene.happened(
+                tagged(3, new PatroniTags(false, false, false, false, Optional.empty()).withPriority(Optional.of(2))));
         scene.detachedLeaderAt(1, "0/3000500").detachedAt(2, "0/3000500").detachedAt(3, "0/3000500");
         assertThat(best(BOTH_NEEDED)).contains(instance(3));
     }
@@ -275,7 +275,8 @@ class DetachedStandbysTest {
         assertThat(pledged().standbysOf(instance(3))).isEqualTo(StandbySet.of(List.of(instance(2))));
 
         var alone = aQuorumCluster().detachedAt(3, "0/3000600");
-        assertThat(new DetachedStandbys(alone.state(), instance(1), alone.observed(), new Epoch(1)).standbysOf(instance(3)))
+        assertThat(new DetachedStandbys(alone.state(), instance(1), alone.observed(), new Epoch(1))
+                        .standbysOf(instance(3)))
                 .isEqualTo(StandbySet.of(List.of(instance(1), instance(2))));
     }
 
@@ -288,7 +289,8 @@ class DetachedStandbysTest {
 
     private static InstanceRedeclared tagged(int seq, PatroniTags tags) {
         return new InstanceRedeclared(
-                new InstanceSpec(instance(seq), new NodeAddress("10.10.10.1" + seq), DeclaredRole.REPLICA).withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))),
+                new InstanceSpec(instance(seq), new NodeAddress("10.10.10.1" + seq), DeclaredRole.REPLICA)
+                        .withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))),
                 AT);
     }
 

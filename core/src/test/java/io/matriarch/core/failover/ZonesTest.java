@@ -129,8 +129,9 @@ class ZonesTest {
 
     @Test
     void aNewPrimaryBeginsWithStandbysOutsideItsOwnZone() {
-        var required = failover(
-                detaching(settled("abb", REQUIRE, "")).detachedAt(2, "0/3000500").detachedAt(3, "0/3000500"));
+        var required = failover(detaching(settled("abb", REQUIRE, ""))
+                .detachedAt(2, "0/3000500")
+                .detachedAt(3, "0/3000500"));
         var preferred = failover(
                 detaching(settled("abb", PREFER, "")).detachedAt(2, "0/3000500").detachedAt(3, "0/3000500"));
 

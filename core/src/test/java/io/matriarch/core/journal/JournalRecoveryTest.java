@@ -601,8 +601,19 @@ final class JournalRecoveryTest {
                 Optional.empty(),
                 Optional.empty());
         var storage = new StorageReport(Optional.empty(), Optional.empty(), false, List.of(), Optional.empty(), last);
-        var report = new AgentReport(1, instance(seq), new Epoch(timeline), server, Optional.empty(), Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).withStorage(storage.unlessEmpty());
-        observed = observed.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
+        var report = new AgentReport(
+                        1,
+                        instance(seq),
+                        new Epoch(timeline),
+                        server,
+                        Optional.empty(),
+                        Duration.ZERO,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty())
+                .withStorage(storage.unlessEmpty());
+        observed = observed.with(
+                instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
         react();
     }
 
@@ -630,7 +641,8 @@ final class JournalRecoveryTest {
                 List.of(),
                 Optional.empty());
         var report = onHosts.map(plain::with).orElse(plain);
-        observed = observed.with(instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
+        observed = observed.with(
+                instance(seq), node -> (node.isAttached() ? node : node.attached(now)).reported(report, now));
         react();
     }
 

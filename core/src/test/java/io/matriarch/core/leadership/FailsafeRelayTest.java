@@ -28,8 +28,10 @@ class FailsafeRelayTest {
 
     @Test
     void confirmsTheOldestThatAllHaveConsentedTo() {
-        var scene =
-                aCluster().withFailsafeRequest(1, appeal(1, 7)).withFailsafeRequest(2, appeal(1, 5)).withFailsafeRequest(3, appeal(1, 7));
+        var scene = aCluster()
+                .withFailsafeRequest(1, appeal(1, 7))
+                .withFailsafeRequest(2, appeal(1, 5))
+                .withFailsafeRequest(3, appeal(1, 7));
         assertThat(told(scene))
                 .containsEntry(instance(1), new ToAgent.Confirm(appeal(1, 5), List.of(instance(2), instance(3))))
                 .containsEntry(instance(2), new ToAgent.Consider(appeal(1, 7)))
@@ -45,7 +47,8 @@ class FailsafeRelayTest {
     @Test
     void whoDoesNotLeadByTheJournalIsNotHeard() {
         assertThat(told(aCluster().withFailsafeRequest(2, appeal(2, 7)))).isEmpty();
-        assertThat(told(aCluster().withFailsafeRequest(1, appeal(new Epoch(9), 1, 7)))).isEmpty();
+        assertThat(told(aCluster().withFailsafeRequest(1, appeal(new Epoch(9), 1, 7))))
+                .isEmpty();
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.id.Epoch;
 import java.time.Instant;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ObservationsTest {

@@ -66,7 +66,8 @@ class SilentAgentTest {
         var scene = expired(aCluster()).after(ofSeconds(5));
         scene.report(
                 1,
-                FrozenPrimary.report(scene.observed().node(instance(1)).postgres().orElseThrow()),
+                FrozenPrimary.report(
+                        scene.observed().node(instance(1)).postgres().orElseThrow()),
                 Optional.empty());
         assertThat(probed(scene, 4, Result.ACCEPTED)).isEqualTo("primary-frozen");
         assertThat(probed(scene, 1, Result.ACCEPTED)).isEqualTo("Promote");
@@ -75,8 +76,8 @@ class SilentAgentTest {
     @Test
     void aFrozenPrimaryThatGetsTheKeyBackAtTheLastMomentHasTimeToThaw() {
         var scene = expired(aCluster());
-        var frozen =
-                FrozenPrimary.report(scene.observed().node(instance(1)).postgres().orElseThrow());
+        var frozen = FrozenPrimary.report(
+                scene.observed().node(instance(1)).postgres().orElseThrow());
         scene.report(1, frozen, Optional.empty()).react();
 
         scene.after(ofSeconds(10)).leaderKeyHeldBy(1).report(1, frozen, Optional.empty());
@@ -88,8 +89,8 @@ class SilentAgentTest {
     @Test
     void anAgentThatReturnsAtTheLastMomentHasHalfTheTimeOfAPromotion() {
         var scene = aCluster();
-        var frozen =
-                FrozenPrimary.report(scene.observed().node(instance(1)).postgres().orElseThrow());
+        var frozen = FrozenPrimary.report(
+                scene.observed().node(instance(1)).postgres().orElseThrow());
         expired(scene.agentVanishes(1).agentVanishes(2).agentVanishes(3)).react();
 
         scene.after(ofSeconds(12)).attached(1).attached(2).attached(3);

@@ -185,7 +185,8 @@ final class StandbySiteTest {
     }
 
     private static Scene streaming(Scene scene, NodeAddress sender, Duration silence) {
-        var own = scene.observed().node(Scene.instance(1)).report().orElseThrow().postgres();
+        var own =
+                scene.observed().node(Scene.instance(1)).report().orElseThrow().postgres();
         var upstream = new PostgresReport.Upstream(Optional.of(sender), true, Optional.of(silence), own.position());
         var server = new PostgresReport(
                 own.state(),

@@ -159,7 +159,8 @@ class RotationProgressTest {
 
     private static ParameterReport report(Scene scene, List<Shortfall> shortfalls) {
         var mark = scene.state().rotation().map(rotation -> rotation.step().mark());
-        return new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>()).withContents(Optional.of(new DatabaseObjectsReport("", shortfalls).withPasswords(mark)));
+        return new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>())
+                .withContents(Optional.of(new DatabaseObjectsReport("", shortfalls).withPasswords(mark)));
     }
 
     private static ClusterEvent last(Scene scene) {

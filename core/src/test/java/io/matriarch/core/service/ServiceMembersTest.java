@@ -43,7 +43,11 @@ class ServiceMembersTest {
     }
 
     private static Member member(int seq, DeclaredRole role, boolean offlineQuery) {
-        return new Member(id(seq), new NodeAddress("10.0.0." + seq)).with().declared(Optional.of(role)).tags(Optional.of(new InstanceTags(offlineQuery, 100))).build();
+        return new Member(id(seq), new NodeAddress("10.0.0." + seq))
+                .with()
+                .declared(Optional.of(role))
+                .tags(Optional.of(new InstanceTags(offlineQuery, 100)))
+                .build();
     }
 
     private static InstanceId id(int seq) {

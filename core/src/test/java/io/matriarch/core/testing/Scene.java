@@ -306,7 +306,8 @@ public final class Scene {
         var recorded = observed.recordedEpoch().equals(Epoch.NONE)
                 ? state.leader().map(Leadership::epoch).orElse(Epoch.NONE)
                 : observed.recordedEpoch();
-        observed = observed.keySeen(new LeaderKey.Absent(recorded, 8).withStandbys(observed.key().standbys()), now);
+        observed = observed.keySeen(
+                new LeaderKey.Absent(recorded, 8).withStandbys(observed.key().standbys()), now);
         return this;
     }
 
@@ -314,7 +315,8 @@ public final class Scene {
     public Scene leaseRunsOutFor(int seq) {
         var last = Optional.of(instance(seq).value());
         observed = observed.keySeen(
-                new LeaderKey.Absent(observed.recordedEpoch(), 8, observed.key().standbys(), 0, Optional.empty(), last), now);
+                new LeaderKey.Absent(observed.recordedEpoch(), 8, observed.key().standbys(), 0, Optional.empty(), last),
+                now);
         return this;
     }
 
@@ -454,7 +456,23 @@ public final class Scene {
             Optional<FailsafeRequest> appeal,
             List<Condition> conditions) {
         var last = lastReport(seq);
-        var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), server, last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle()).with().pledged(last.pledged()).ailment(ailment).troubles(conditions.stream().map(Condition::legacyText).toList()).appeal(appeal).archive(last.archive()).build()
+        var report = new AgentReport(
+                        last.sequence(),
+                        last.instance(),
+                        last.accepted(),
+                        server,
+                        last.heldEpoch(),
+                        last.authority(),
+                        last.activity(),
+                        last.outcomes(),
+                        last.obstacle())
+                .with()
+                .pledged(last.pledged())
+                .ailment(ailment)
+                .troubles(conditions.stream().map(Condition::legacyText).toList())
+                .appeal(appeal)
+                .archive(last.archive())
+                .build()
                 .withConditions(Optional.of(conditions).filter(all -> !all.isEmpty()));
         reports.put(instance(seq), report);
         observed = observed.with(instance(seq), node -> node.reported(report, now));
@@ -496,7 +514,25 @@ public final class Scene {
 
     private Scene adding(int seq, Optional<HostProbe> probe, Optional<Epoch> awaitsFirstWrite) {
         var last = lastReport(seq);
-        var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle()).with().pledged(last.pledged()).ailment(last.ailment()).troubles(last.troubles()).appeal(last.appeal()).archive(last.archive()).probe(probe).awaitsFirstWrite(awaitsFirstWrite).build();
+        var report = new AgentReport(
+                        last.sequence(),
+                        last.instance(),
+                        last.accepted(),
+                        last.postgres(),
+                        last.heldEpoch(),
+                        last.authority(),
+                        last.activity(),
+                        last.outcomes(),
+                        last.obstacle())
+                .with()
+                .pledged(last.pledged())
+                .ailment(last.ailment())
+                .troubles(last.troubles())
+                .appeal(last.appeal())
+                .archive(last.archive())
+                .probe(probe)
+                .awaitsFirstWrite(awaitsFirstWrite)
+                .build();
         reports.put(instance(seq), report);
         observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;
@@ -532,7 +568,30 @@ public final class Scene {
 
     private Scene with(int seq, Optional<StorageReport> storage, Optional<SiteReport> site) {
         var last = lastReport(seq);
-        var report = new AgentReport(last.sequence(), last.instance(), last.accepted(), last.postgres(), last.heldEpoch(), last.authority(), last.activity(), last.outcomes(), last.obstacle(), last.pledged(), last.ailment(), last.troubles(), last.appeal(), last.archive(), last.probe(), last.awaitsFirstWrite(), Optional.empty(), storage, site, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty())
+        var report = new AgentReport(
+                        last.sequence(),
+                        last.instance(),
+                        last.accepted(),
+                        last.postgres(),
+                        last.heldEpoch(),
+                        last.authority(),
+                        last.activity(),
+                        last.outcomes(),
+                        last.obstacle(),
+                        last.pledged(),
+                        last.ailment(),
+                        last.troubles(),
+                        last.appeal(),
+                        last.archive(),
+                        last.probe(),
+                        last.awaitsFirstWrite(),
+                        Optional.empty(),
+                        storage,
+                        site,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty())
                 .withConditions(last.conditions());
         reports.put(instance(seq), report);
         observed = observed.with(instance(seq), node -> node.reported(report, now));
@@ -542,7 +601,8 @@ public final class Scene {
     /** The lease has expired, and etcd says that the standbys of {@code seq} may lag by more than pg_rpo. */
     public Scene leaseRunsOutWithLagOf(int seq) {
         observed = observed.keySeen(
-                new LeaderKey.Absent(observed.recordedEpoch(), 8).withAhead(Optional.of(instance(seq).value())),
+                new LeaderKey.Absent(observed.recordedEpoch(), 8)
+                        .withAhead(Optional.of(instance(seq).value())),
                 now);
         return this;
     }
@@ -716,7 +776,17 @@ public final class Scene {
             List<AgentReport.Outcome> outcomes,
             Optional<Epoch> pledged) {
         sequence++;
-        var report = new AgentReport(sequence, instance(seq), accepted, server, held, held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO, Optional.empty(), outcomes, Optional.empty()).withPledged(pledged);
+        var report = new AgentReport(
+                        sequence,
+                        instance(seq),
+                        accepted,
+                        server,
+                        held,
+                        held.isPresent() ? Duration.ofSeconds(8) : Duration.ZERO,
+                        Optional.empty(),
+                        outcomes,
+                        Optional.empty())
+                .withPledged(pledged);
         reports.put(instance(seq), report);
         observed = observed.with(instance(seq), node -> node.reported(report, now));
         return this;

@@ -136,7 +136,8 @@ class LeadershipRuleTest {
     @Test
     void theWatchSaysWhoHoldsTheKeyForWhichEpoch() {
         assertThat(LeadershipRule.observed(ledBy("pg-test-1", 77, "5 pg-test-1")))
-                .isEqualTo(new LeaderKey.Held("pg-test-1", new Epoch(5), 12, Optional.empty()).withAffirmedAt(AFFIRMED));
+                .isEqualTo(
+                        new LeaderKey.Held("pg-test-1", new Epoch(5), 12, Optional.empty()).withAffirmedAt(AFFIRMED));
         assertThat(LeadershipRule.observed(nobodyLeadsAfter("5 pg-test-1")))
                 .isEqualTo(new LeaderKey.Absent(
                         new Epoch(5), 12, Optional.empty(), AFFIRMED, Optional.empty(), Optional.of("pg-test-1")));
@@ -147,7 +148,8 @@ class LeadershipRuleTest {
     @Test
     void nobodyLeadsBecauseHisNameWasWrittenIntoTheKey() {
         assertThat(LeadershipRule.observed(ledBy("pg-test-2", 0, "5 pg-test-1")))
-                .isEqualTo(new LeaderKey.Held("pg-test-1", new Epoch(5), 12, Optional.empty()).withAffirmedAt(AFFIRMED));
+                .isEqualTo(
+                        new LeaderKey.Held("pg-test-1", new Epoch(5), 12, Optional.empty()).withAffirmedAt(AFFIRMED));
     }
 
     @Test

@@ -225,8 +225,7 @@ public record RestoreResource(RestorePlanning planning) {
                                         .currentReport()
                                         .isPresent())
                         .stream()
-                        .flatMap(
-                                id -> context.observed().node(id).storage().integrityOrNone().durability().stream())
+                        .flatMap(id -> context.observed().node(id).storage().integrityOrNone().durability().stream())
                         .map(DurabilityReport::subscriptions)
                         .findFirst();
         if (subscriptions.isEmpty()) {

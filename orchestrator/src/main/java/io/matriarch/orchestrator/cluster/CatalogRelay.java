@@ -1,8 +1,8 @@
 package io.matriarch.orchestrator.cluster;
 
-import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.catalog.CatalogProgress;
 import io.matriarch.core.cluster.ClockWatch;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.InstanceId;

@@ -282,7 +282,8 @@ final class DeciderKey {
     boolean mayReact(ClusterState state, long sequence, Observations observed) {
         var hasAsked =
                 endedAt.filter(at -> !isOlder(at, ttl(state).plus(TIMEOUT))).isPresent();
-        return isConfirmed(state) || (hasAsked && !isBehindAgents(state, sequence, observed) && !isAcquiring(state, observed));
+        return isConfirmed(state)
+                || (hasAsked && !isBehindAgents(state, sequence, observed) && !isAcquiring(state, observed));
     }
 
     /** An agent may be about to acquire the free key too. */

@@ -191,7 +191,17 @@ public final class FailoverWarmup {
                     now);
         }
         reports++;
-        return new AgentReport(reports, id, epoch, isDown ? crashedServer() : server(leads, detaches), Optional.of(epoch).filter(_ -> leads), leads ? Duration.ofSeconds(8) : Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).withPledged(Optional.of(epoch).filter(_ -> detaches));
+        return new AgentReport(
+                        reports,
+                        id,
+                        epoch,
+                        isDown ? crashedServer() : server(leads, detaches),
+                        Optional.of(epoch).filter(_ -> leads),
+                        leads ? Duration.ofSeconds(8) : Duration.ZERO,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty())
+                .withPledged(Optional.of(epoch).filter(_ -> detaches));
     }
 
     /** A real agent reports the exit before the end of WAL, so a cluster in quorum mode detaches its standbys first. */

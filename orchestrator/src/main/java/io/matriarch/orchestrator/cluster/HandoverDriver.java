@@ -51,7 +51,8 @@ public final class HandoverDriver {
     public Optional<Reaction> react(ClusterState state, Observations observed, Instant now, IdGenerator ids) {
         return state.handover()
                 .map(handover -> {
-                    var recovery = new HandoverRecovery(new DecisionContext(state, observed, now, ids), handover).events();
+                    var recovery =
+                            new HandoverRecovery(new DecisionContext(state, observed, now, ids), handover).events();
                     return recovery.isEmpty() ? events(state, handover, observed, now) : recovery;
                 })
                 .filter(events -> !events.isEmpty() || ClusterCondition.suspendsFailover(state))

@@ -126,9 +126,7 @@ final class IdleWatch implements NodeListener {
         if (context.now().isBefore(lent.until())
                 && lent.holdsKey()
                 && lent.clockWatch().correction(context, lent.clock().gap()).isEmpty()) {
-            lent.key()
-                    .ifPresent(
-                            key -> key.advance(lent.state(), lent.sequence(), context.observed(), context.now()));
+            lent.key().ifPresent(key -> key.advance(lent.state(), lent.sequence(), context.observed(), context.now()));
         } else {
             interrupt();
         }

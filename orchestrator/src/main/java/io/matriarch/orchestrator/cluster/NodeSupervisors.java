@@ -114,7 +114,8 @@ final class NodeSupervisors {
             directed = assign(state, observed, now) ? state : null;
         }
         switch (state.lifecycle()) {
-            case MANAGED, LEAVING -> state.instances().values().forEach(instance -> assignTask(state, observed, instance));
+            case MANAGED, LEAVING ->
+                state.instances().values().forEach(instance -> assignTask(state, observed, instance));
             case UNKNOWN, REMOVED -> {}
         }
         state.rollout().ifPresent(rollout -> reconfigureStale(observed, rollout, now));

@@ -317,8 +317,8 @@ final class Reconciler {
                 skipCalendarToNow(next);
             });
         }
-        var reaction =
-                drivers.react(decision).orElseGet(() -> ClusterReactions.react(state, observed, now, dependencies.ids()));
+        var reaction = drivers.react(decision)
+                .orElseGet(() -> ClusterReactions.react(state, observed, now, dependencies.ids()));
         // A need may be a fence, so needs wait until the events are in the journal and the actor reacts again.
         return reaction.events().isEmpty() ? carryOut(state, reaction, now) : JournalWrite.of(reaction.events());
     }

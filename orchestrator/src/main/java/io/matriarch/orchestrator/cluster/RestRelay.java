@@ -67,7 +67,8 @@ final class RestRelay {
                     "etcd:unknown", Optional.empty(), Optional.of("found by the agent of " + nodeEvent.instance()));
         }
         if (nodeEvent.message().request() instanceof RestRequest.HostStops) {
-            return new Attribution("host:" + nodeEvent.instance(), Optional.empty(), Optional.of("its host shuts down"));
+            return new Attribution(
+                    "host:" + nodeEvent.instance(), Optional.empty(), Optional.of("its host shuts down"));
         }
         return new Attribution(
                 "patroni:" + state.settings().declared(NamedSetting.REST_USER).orElseThrow(),

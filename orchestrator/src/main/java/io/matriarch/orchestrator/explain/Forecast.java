@@ -69,7 +69,13 @@ public final class Forecast {
         var after = without(without(observed, List.of(leader.instance())), standbys);
         if (!state.isQuorum() && after.key() instanceof LeaderKey.Held held) {
             after = after.keySeen(
-                    new LeaderKey.Absent(held.epoch(), held.revision() + 1, held.standbys(), held.affirmedAt(), held.ahead(), Optional.empty()),
+                    new LeaderKey.Absent(
+                            held.epoch(),
+                            held.revision() + 1,
+                            held.standbys(),
+                            held.affirmedAt(),
+                            held.ahead(),
+                            Optional.empty()),
                     then.minus(MOMENT));
         }
         after = without(standbysReport(after, then, Optional.empty()), standbys);
@@ -118,18 +124,33 @@ public final class Forecast {
     private AgentReport cutOff(AgentReport report, Optional<Epoch> detachedFor) {
         var server = report.postgres();
         var address = state.instance(leader.instance()).orElseThrow().spec().address();
-        return new AgentReport(report.sequence(), report.instance(), detachedFor.orElse(report.accepted()), new PostgresReport(
-                                server.state(),
-                                server.role(),
-                                server.system(),
-                                server.timeline(),
-                                server.position().map(own -> position(report.instance(), own)),
-                                server.replayed(),
-                                Optional.empty(),
-                                List.of(),
-                                server.version(),
-                                server.failure())
-                        .withSupplies(server.supplies()), Optional.empty(), Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).with().pledged(detachedFor).ailment(report.ailment()).probe(Optional.of(new HostProbe(address, HostProbe.Result.NO_ANSWER))).storage(report.storage()).build();
+        return new AgentReport(
+                        report.sequence(),
+                        report.instance(),
+                        detachedFor.orElse(report.accepted()),
+                        new PostgresReport(
+                                        server.state(),
+                                        server.role(),
+                                        server.system(),
+                                        server.timeline(),
+                                        server.position().map(own -> position(report.instance(), own)),
+                                        server.replayed(),
+                                        Optional.empty(),
+                                        List.of(),
+                                        server.version(),
+                                        server.failure())
+                                .withSupplies(server.supplies()),
+                        Optional.empty(),
+                        Duration.ZERO,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty())
+                .with()
+                .pledged(detachedFor)
+                .ailment(report.ailment())
+                .probe(Optional.of(new HostProbe(address, HostProbe.Result.NO_ANSWER)))
+                .storage(report.storage())
+                .build();
     }
 
     /**

@@ -50,7 +50,8 @@ public record Overrides(
                     .priority(isPriority ? Optional.of(value) : old.priority())
                     .build();
             var tags = spec.tags().orElse(InstanceTags.NONE);
-            return new InstanceSpec(spec.id(), spec.address(), spec.role()).withTags(Optional.of(new InstanceTags(
+            return new InstanceSpec(spec.id(), spec.address(), spec.role())
+                    .withTags(Optional.of(new InstanceTags(
                             tags.offlineQuery(), tags.weight(), Optional.of(changed), tags.delay(), tags.zone())));
         }
     }

@@ -3,8 +3,8 @@ package io.matriarch.orchestrator.prepare;
 import static io.matriarch.orchestrator.survey.Installation.ORCHESTRATOR;
 
 import io.matriarch.etcd.admin.LoginFiles;
-import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.etcdadmin.EtcdAdministration;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificateSurvey;
 import io.matriarch.orchestrator.etcdadmin.EtcdCertificates;

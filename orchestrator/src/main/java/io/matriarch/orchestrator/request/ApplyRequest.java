@@ -1,10 +1,10 @@
 package io.matriarch.orchestrator.request;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.matriarch.protocol.postgres.Secret;
 import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.value.Withers;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -32,7 +32,8 @@ public record ApplyRequest(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, String>> files,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> strict,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> after,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> secrets) implements ApplyRequestBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<String, Secret>> secrets)
+        implements ApplyRequestBuilder.With {
 
     /** Not strict. */
     public ApplyRequest(String file, String text, Optional<Boolean> dryRun, Optional<SortedMap<String, String>> files) {

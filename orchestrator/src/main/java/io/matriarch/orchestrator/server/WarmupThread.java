@@ -22,11 +22,7 @@ final class WarmupThread implements AutoCloseable {
     private final Thread thread;
 
     private WarmupThread(Pause pause) {
-        thread = Thread.ofPlatform()
-                .name("rehearsal")
-                .daemon()
-                .priority(Thread.MIN_PRIORITY)
-                .unstarted(() -> run(pause));
+        thread = Thread.ofPlatform().name("rehearsal").daemon().unstarted(() -> run(pause));
     }
 
     static WarmupThread begin(Pause pause) {

@@ -164,11 +164,21 @@ public final class RepositoryReader {
                 .filter(at -> !BackupReader.isOff(at))
                 .flatMap(at -> reader.integer(at, 1, 9999, "retention_full must be an integer from 1 to 9999, or off"))
                 .map(Math::toIntExact);
-        var spec = new BackupSpec(word("path", "a directory, such as /pg/backup", "(/[A-Za-z0-9._@+-]{1,255}){1,32}/?"), retained.orElse(Retention.UNLIMITED), word("retention_full_type", "count or time", "count|time")
-                        .filter(type -> type.equals("time") && retained.isPresent())
-                        .isPresent()).with().s3(bucket).bundles(options.flag("bundle", options.flag("block", false))
-                        ? Optional.of(new BundleSpec(size("bundle_limit", 8L << 10), size("bundle_size", 1L << 20)))
-                        : Optional.empty()).cipherRevision(cipher.map(_ -> 1)).build();
+        var spec = new BackupSpec(
+                        word("path", "a directory, such as /pg/backup", "(/[A-Za-z0-9._@+-]{1,255}){1,32}/?"),
+                        retained.orElse(Retention.UNLIMITED),
+                        word("retention_full_type", "count or time", "count|time")
+                                .filter(type -> type.equals("time") && retained.isPresent())
+                                .isPresent())
+                .with()
+                .s3(bucket)
+                .bundles(
+                        options.flag("bundle", options.flag("block", false))
+                                ? Optional.of(
+                                        new BundleSpec(size("bundle_limit", 8L << 10), size("bundle_size", 1L << 20)))
+                                : Optional.empty())
+                .cipherRevision(cipher.map(_ -> 1))
+                .build();
         return new DeclaredBackups(spec, new BackupSecrets(access, cipher));
     }
 

@@ -99,7 +99,28 @@ public final class AgentConfigs {
     private AgentConfig withCurrentPasswords(NodeProfile profile, SecretRevisions.View revision) {
         var cluster = profile.instance().cluster();
         var etcd = etcds.apply(cluster, profile.settings());
-        return new AgentConfig(profile.instance(), profile.address(), installation.baseDirectory(), installation.binDirectory(), etcd.endpoints(), profile.lease(), SecretRevisions.withoutId(profile.settings()), profile.members(), secrets.getOrCreate(cluster, "postgres"), secrets.getOrCreate(cluster, "replicator"), rolePasswords(profile, revision), backupSecrets(profile, revision), Optional.of(baselines(profile, revision)).filter(some -> !some.isEmpty()), profile.former(), Optional.of(profile.paused()).filter(paused -> paused), Optional.of(etcd.access()).filter(access -> !access.equals(EtcdAccess.OPEN)), Optional.of(profile.handsOff()).filter(on -> on), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        return new AgentConfig(
+                profile.instance(),
+                profile.address(),
+                installation.baseDirectory(),
+                installation.binDirectory(),
+                etcd.endpoints(),
+                profile.lease(),
+                SecretRevisions.withoutId(profile.settings()),
+                profile.members(),
+                secrets.getOrCreate(cluster, "postgres"),
+                secrets.getOrCreate(cluster, "replicator"),
+                rolePasswords(profile, revision),
+                backupSecrets(profile, revision),
+                Optional.of(baselines(profile, revision)).filter(some -> !some.isEmpty()),
+                profile.former(),
+                Optional.of(profile.paused()).filter(paused -> paused),
+                Optional.of(etcd.access()).filter(access -> !access.equals(EtcdAccess.OPEN)),
+                Optional.of(profile.handsOff()).filter(on -> on),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private SortedMap<RoleName, Secret> rolePasswords(NodeProfile profile, SecretRevisions.View revision) {

@@ -444,7 +444,11 @@ class ConvergenceTest {
         var members = new ArrayList<>(members(3));
         members.set(
                 2,
-                new Member(members.get(2).instance(), members.get(2).address()).with().declared(Optional.of(DeclaredRole.REPLICA)).tags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags)))).build());
+                new Member(members.get(2).instance(), members.get(2).address())
+                        .with()
+                        .declared(Optional.of(DeclaredRole.REPLICA))
+                        .tags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags))))
+                        .build());
         return members;
     }
 

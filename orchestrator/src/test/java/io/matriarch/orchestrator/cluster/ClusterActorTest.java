@@ -352,7 +352,8 @@ class ClusterActorTest {
     }
 
     private static Assignment promotion(Scene scene, Epoch epoch, Timeline timeline) {
-        return new Assignment.Lead(epoch, false, scene.state().system(), Optional.empty(), Optional.empty()).withTimeline(Optional.of(timeline));
+        return new Assignment.Lead(epoch, false, scene.state().system(), Optional.empty(), Optional.empty())
+                .withTimeline(Optional.of(timeline));
     }
 
     /** A journal that takes as long as the test wants for what it is to write. */

@@ -22,6 +22,7 @@ import io.matriarch.protocol.catalog.DriftReport;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.InstanceId;
@@ -141,6 +142,11 @@ class ClusterMessageSerializerTest {
     @MethodSource("refusals")
     void carriesEveryRefusal(Refusal refusal) {
         kit.serializationTestKit().verifySerialization(new CommandAnswer.Refused(refusal), true);
+    }
+
+    @Test
+    void carriesTheAnswerToAReconnect() {
+        kit.serializationTestKit().verifySerialization(Reconnection.unknown("its agent is unreachable"), true);
     }
 
     @Test

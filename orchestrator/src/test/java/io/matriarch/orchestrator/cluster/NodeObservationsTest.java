@@ -42,7 +42,8 @@ class NodeObservationsTest {
     void aReportThatDiffersInFiguresOnlyIsARepetition() {
         var scene = aCluster();
         var told = scene.observed().node(instance(2)).report().orElseThrow();
-        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
+        var observed =
+                NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
         assertThat(NodeObservations.isRepeated(observed, new NodeEvent.Reported(instance(2), at("0/9000000", told))))
                 .isTrue();
     }
@@ -51,7 +52,8 @@ class NodeObservationsTest {
     void aReportOfAnotherServerStateIsNoRepetition() {
         var scene = aCluster();
         var told = scene.observed().node(instance(2)).report().orElseThrow();
-        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
+        var observed =
+                NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
         var stopped = with(PostgresReport.of(ServerState.STOPPED), told);
         assertThat(NodeObservations.isRepeated(observed, new NodeEvent.Reported(instance(2), stopped)))
                 .isFalse();
@@ -61,7 +63,8 @@ class NodeObservationsTest {
     void theFirstReportAfterAnAttachmentIsNoRepetition() {
         var scene = aCluster();
         var told = scene.observed().node(instance(2)).report().orElseThrow();
-        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Attached(instance(2)), LATER);
+        var observed =
+                NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Attached(instance(2)), LATER);
         assertThat(NodeObservations.isRepeated(observed, new NodeEvent.Reported(instance(2), told)))
                 .isFalse();
     }
@@ -70,7 +73,8 @@ class NodeObservationsTest {
     void aStandbyThatReportsIsSeenStreamingWhenTheLeaderConfirmsIt() {
         var scene = aCluster();
         var told = scene.observed().node(instance(2)).report().orElseThrow();
-        var observed = NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
+        var observed =
+                NodeObservations.add(scene.state(), scene.observed(), new NodeEvent.Reported(instance(2), told), LATER);
         assertThat(observed.node(instance(2)).streamingSeenAt()).contains(LATER);
         assertThat(observed.node(instance(3))).isEqualTo(scene.observed().node(instance(3)));
     }

@@ -300,7 +300,8 @@ public class ApplyPlanTest {
 
     @Test
     void takesTheVersionThatAClusterHasForLackOfTheDeclaredOne() {
-        var report = new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>()).withSubstitute(Optional.of(15));
+        var report = new ParameterReport(Optional.empty(), new TreeMap<>(), List.of(), new TreeMap<>())
+                .withSubstitute(Optional.of(15));
         var seen = Map.of(ORDERS.instance(1), report);
         var current = Map.of(ORDERS, running(ordersWith("pg_version: 18")));
 

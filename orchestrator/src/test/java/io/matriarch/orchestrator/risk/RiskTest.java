@@ -357,9 +357,7 @@ class RiskTest {
 
         assertThat(codes(RiskAssessment.of(view(scene, archives, Optional.empty()))))
                 .containsExactly("mirror-behind");
-        assertThat(BackupCopies.of(
-                                new ClusterView(scene.state(), 9, List.of(lost)).withArchives(archives),
-                                scene.now())
+        assertThat(BackupCopies.of(new ClusterView(scene.state(), 9, List.of(lost)).withArchives(archives), scene.now())
                         .orElseThrow()
                         .sentence())
                 .startsWith("the backups are on 1 host; the mirror on pg-test-2 is unknown");

@@ -125,7 +125,16 @@ class BackupReaderTest {
                 Optional.of("/etc/pki/ca.crt"),
                 true);
         assertThat(cluster.spec().settings().sidecars().backups())
-                .contains(new BackupSpec(Optional.of("/pgbackrest"), 14, true, NIGHTLY.schedule(), Optional.of(bucket), Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20))), Optional.of(1), Optional.empty(), Optional.empty())
+                .contains(new BackupSpec(
+                                Optional.of("/pgbackrest"),
+                                14,
+                                true,
+                                NIGHTLY.schedule(),
+                                Optional.of(bucket),
+                                Optional.of(new BundleSpec(Optional.of(20L << 20), Optional.of(128L << 20))),
+                                Optional.of(1),
+                                Optional.empty(),
+                                Optional.empty())
                         .with(BackupOptions.NONE.withRepository(Map.of("block", "y"))));
         assertThat(cluster.backupSecrets())
                 .isEqualTo(new BackupSecrets(

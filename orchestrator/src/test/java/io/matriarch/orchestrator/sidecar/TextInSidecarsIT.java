@@ -292,7 +292,11 @@ final class TextInSidecarsIT {
     /** The cluster's first instance alone, on loopback. */
     private static SidecarFacts situation(DeclaredCluster declared) {
         var first = Member.of(declared.spec().instances().getFirst());
-        var self = new Member(first.instance(), new NodeAddress(LOOPBACK)).with().declared(first.declared()).tags(first.tags()).build();
+        var self = new Member(first.instance(), new NodeAddress(LOOPBACK))
+                .with()
+                .declared(first.declared())
+                .tags(first.tags())
+                .build();
         var second = Duration.ofSeconds(1);
         var config = new AgentConfig(
                 self.instance(),

@@ -245,7 +245,12 @@ public final class FakeClusters implements ClusterGateway, EventLog, EventFeed {
                 .keySet()
                 .forEach(id -> parameters.put(
                         id,
-                        new ParameterReport(Optional.empty(), Collections.emptySortedMap(), List.of(), Collections.emptySortedMap()).withContents(Optional.of(new DatabaseObjectsReport(mark, shortfalls)))));
+                        new ParameterReport(
+                                        Optional.empty(),
+                                        Collections.emptySortedMap(),
+                                        List.of(),
+                                        Collections.emptySortedMap())
+                                .withContents(Optional.of(new DatabaseObjectsReport(mark, shortfalls)))));
         return parameters;
     }
 

@@ -53,7 +53,16 @@ class EventJsonTest {
         assertThat(JournalJson.MAPPER.writeValueAsString(BackupSpec.LOCAL)).isEqualTo(old);
 
         var bucket = new S3Spec("s3", Optional.empty(), "eu", "pgsql", true, "me", 2, Optional.of("/ca"), true);
-        var shared = new BackupSpec(Optional.of("/pg"), 7, true, Optional.empty(), Optional.of(bucket), Optional.of(new BundleSpec(Optional.of(8192L), Optional.empty())), Optional.of(1), Optional.of(false), Optional.empty());
+        var shared = new BackupSpec(
+                Optional.of("/pg"),
+                7,
+                true,
+                Optional.empty(),
+                Optional.of(bucket),
+                Optional.of(new BundleSpec(Optional.of(8192L), Optional.empty())),
+                Optional.of(1),
+                Optional.of(false),
+                Optional.empty());
         var json = JournalJson.MAPPER.writeValueAsString(shared);
         assertThat(JournalJson.MAPPER.readValue(json, BackupSpec.class)).isEqualTo(shared);
     }

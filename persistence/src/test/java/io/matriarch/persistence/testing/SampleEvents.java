@@ -256,7 +256,8 @@ public final class SampleEvents {
                 new InstanceTaskStarted(operation(6), THREE, TaskKind.REMOVE_WITH_DATA, at(28)),
                 new InstanceTaskCompleted(operation(6), THREE, at(29)),
                 new InstanceRedeclared(
-                        new InstanceSpec(THREE, new NodeAddress("10.10.10.13"), DeclaredRole.REPLICA).withTags(Optional.of(new InstanceTags(
+                        new InstanceSpec(THREE, new NodeAddress("10.10.10.13"), DeclaredRole.REPLICA)
+                                .withTags(Optional.of(new InstanceTags(
                                         true,
                                         50,
                                         Optional.of(new PatroniTags(true, false, true, false, Optional.of(TWO)))))),

@@ -75,7 +75,19 @@ public sealed interface Assignment {
                 Optional<SystemIdentifier> system,
                 Optional<Lsn> notBefore,
                 Optional<Quorum> quorum) {
-            this(epoch, mayInitialize, system, notBefore, quorum, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            this(
+                    epoch,
+                    mayInitialize,
+                    system,
+                    notBefore,
+                    quorum,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 
@@ -146,7 +158,22 @@ public sealed interface Assignment {
                 int leaderPort,
                 boolean leaderReady,
                 Optional<SystemIdentifier> system) {
-            this(epoch, leader, leaderAddress, leaderPort, leaderReady, system, false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            this(
+                    epoch,
+                    leader,
+                    leaderAddress,
+                    leaderPort,
+                    leaderReady,
+                    system,
+                    false,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         /**

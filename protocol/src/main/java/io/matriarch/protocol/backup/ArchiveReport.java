@@ -26,7 +26,8 @@ public record ArchiveReport(
         Optional<String> trouble,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> goesOnFrom,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror) implements ArchiveReportBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror)
+        implements ArchiveReportBuilder.With {
 
     /** Keeps the frequent reports small. */
     public static final int MOST_BACKUPS = 50;

@@ -1,7 +1,7 @@
 package io.matriarch.protocol.backup;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -28,7 +28,8 @@ public record BackupOptions(
         SortedMap<String, String> global,
         SortedMap<String, String> repository,
         SortedMap<String, String> second,
-        SortedMap<String, Integer> secretRevisions) implements BackupOptionsBuilder.With {
+        SortedMap<String, Integer> secretRevisions)
+        implements BackupOptionsBuilder.With {
 
     public static final Duration DEFAULT_ARCHIVE_TIMEOUT = Duration.ofMinutes(5);
 

@@ -44,7 +44,16 @@ public record BackupSpec(
 
     /** A repository on the nodes. */
     public BackupSpec(Optional<String> directory, int retainedFull, boolean retainedByDays) {
-        this(directory, retainedFull, retainedByDays, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                directory,
+                retainedFull,
+                retainedByDays,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The same with these revisions of its secrets. A secret that is not needed has no revision. */

@@ -1,7 +1,7 @@
 package io.matriarch.protocol.disk;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,8 @@ public record DiskReport(List<Volume> volumes, boolean refusesWrites, List<DiskS
             long totalBytes,
             Optional<Duration> untilFull,
             Optional<String> cause,
-            Optional<Long> resumeAtBytes) implements DiskReportVolumeBuilder.With {
+            Optional<Long> resumeAtBytes)
+            implements DiskReportVolumeBuilder.With {
 
         public static final String DATA = "data";
         public static final String WAL = "WAL";

@@ -295,7 +295,24 @@ public interface FailoverEvents {
                 Optional<SharedWal> shared,
                 Optional<Long> affirmedAt,
                 Instant at) {
-            this(operation, epoch, from, to, reason, failedAt, suspectedAt, evidence, candidates, standbys, revokedAt, restored, shared, affirmedAt, Optional.empty(), Optional.empty(), at);
+            this(
+                    operation,
+                    epoch,
+                    from,
+                    to,
+                    reason,
+                    failedAt,
+                    suspectedAt,
+                    evidence,
+                    candidates,
+                    standbys,
+                    revokedAt,
+                    restored,
+                    shared,
+                    affirmedAt,
+                    Optional.empty(),
+                    Optional.empty(),
+                    at);
         }
 
         /** The same with a statement of the possible loss. */

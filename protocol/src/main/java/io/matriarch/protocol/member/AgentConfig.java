@@ -118,7 +118,28 @@ public record AgentConfig(
             Secret postgresPassword,
             Secret replicationPassword,
             SortedMap<RoleName, Secret> rolePasswords) {
-        this(instance, address, baseDirectory, binDirectory, etcdEndpoints, lease, settings, members, postgresPassword, replicationPassword, rolePasswords, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                instance,
+                address,
+                baseDirectory,
+                binDirectory,
+                etcdEndpoints,
+                lease,
+                settings,
+                members,
+                postgresPassword,
+                replicationPassword,
+                rolePasswords,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The same during or after a password rotation. */

@@ -1,6 +1,5 @@
 package io.matriarch.protocol.member;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.host.MemberStatus;
 import io.matriarch.protocol.id.InstanceId;
@@ -11,6 +10,7 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.InstanceTags;
 import io.matriarch.protocol.spec.PatroniTags;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +29,19 @@ public record Member(
         Optional<InstanceTags> tags,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<MemberStatus> status,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> rebootsSoon,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> incarnation) implements MemberBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> incarnation)
+        implements MemberBuilder.With {
 
     /** A member of which only the address is known. */
     public Member(InstanceId instance, NodeAddress address) {
-        this(instance, address, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                instance,
+                address,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Its Patroni tags. */
@@ -77,11 +85,17 @@ public record Member(
     }
 
     public static Member of(InstanceSpec spec) {
-        return new Member(spec.id(), spec.address()).with().declared(Optional.of(spec.role())).tags(spec.tags()).build();
+        return new Member(spec.id(), spec.address())
+                .with()
+                .declared(Optional.of(spec.role()))
+                .tags(spec.tags())
+                .build();
     }
 
     public Member with(Optional<MemberStatus> other, boolean reboots) {
-        return with().status(other).rebootsSoon(Optional.of(true).filter(_ -> reboots)).build();
+        return with().status(other)
+                .rebootsSoon(Optional.of(true).filter(_ -> reboots))
+                .build();
     }
 
     /** The same in that incarnation. */

@@ -1,8 +1,8 @@
 package io.matriarch.protocol.postgres;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.RoleName;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,7 +27,8 @@ public record RoleDetails(
         Optional<Integer> expireInDays,
         Optional<Instant> validUntil,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<RoleName>> revoked,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Grant>> grants) implements RoleDetailsBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Grant>> grants)
+        implements RoleDetailsBuilder.With {
 
     /** The expiry of a password that never expires. */
     public static final Instant FOREVER = Instant.MAX.truncatedTo(ChronoUnit.SECONDS);

@@ -1,10 +1,10 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.catalog.CatalogReport;
 import io.matriarch.protocol.member.PasswordChange;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.value.Withers;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +21,8 @@ public record DatabaseObjectsReport(
         String declared,
         List<Shortfall> shortfalls,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> passwords,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogReport> catalog) implements DatabaseObjectsReportBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CatalogReport> catalog)
+        implements DatabaseObjectsReportBuilder.With {
 
     /** Of a cluster whose passwords were never rotated. */
     public DatabaseObjectsReport(String declared, List<Shortfall> shortfalls) {

@@ -53,7 +53,19 @@ public record ParameterReport(
             SortedMap<String, String> pending,
             List<String> held,
             SortedMap<String, String> refused) {
-        this(declared, pending, held, refused, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                declared,
+                pending,
+                held,
+                refused,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public ParameterReport {

@@ -69,7 +69,21 @@ public record PostgresReport(
             List<StandbyLink> standbys,
             Optional<Integer> version,
             Optional<String> failure) {
-        this(state, role, system, timeline, position, replayed, upstream, standbys, version, failure, ResourceHeadroom.UNKNOWN, Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                state,
+                role,
+                system,
+                timeline,
+                position,
+                replayed,
+                upstream,
+                standbys,
+                version,
+                failure,
+                ResourceHeadroom.UNKNOWN,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public PostgresReport with(ParameterReport others) {
@@ -124,7 +138,18 @@ public record PostgresReport(
 
     /** The same for a server that has failed and does not answer. */
     public PostgresReport failed(String why) {
-        return new PostgresReport(ServerState.UNKNOWN, role, system, timeline, Optional.empty(), Optional.empty(), Optional.empty(), List.of(), version, Optional.of(why)).withSupplies(supplies.disks());
+        return new PostgresReport(
+                        ServerState.UNKNOWN,
+                        role,
+                        system,
+                        timeline,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        version,
+                        Optional.of(why))
+                .withSupplies(supplies.disks());
     }
 
     /** Whether it accepts writes, as far as its agent knows. */

@@ -1,8 +1,8 @@
 package io.matriarch.protocol.report;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.disk.DiskReport;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,7 +22,8 @@ public record ResourceHeadroom(
         Optional<Disk> walDisk,
         Optional<Duration> behind,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<DiskReport> space,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerAge> age) implements ResourceHeadroomBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerAge> age)
+        implements ResourceHeadroomBuilder.With {
 
     /** Without forecasts. */
     public ResourceHeadroom(

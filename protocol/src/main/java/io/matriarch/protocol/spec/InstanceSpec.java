@@ -1,9 +1,9 @@
 package io.matriarch.protocol.spec;
 
-import io.matriarch.protocol.value.Withers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
+import io.matriarch.protocol.value.Withers;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,7 +22,8 @@ public record InstanceSpec(
         NodeAddress address,
         DeclaredRole role,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceTags> tags,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceOverrides> own) implements InstanceSpecBuilder.With {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<InstanceOverrides> own)
+        implements InstanceSpecBuilder.With {
 
     /** Without tags. */
     public InstanceSpec(InstanceId id, NodeAddress address, DeclaredRole role) {

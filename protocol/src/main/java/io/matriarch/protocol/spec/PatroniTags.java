@@ -57,7 +57,15 @@ public record PatroniTags(
             boolean nosync,
             boolean clonefrom,
             Optional<InstanceId> replicatefrom) {
-        this(nofailover, noloadbalance, nosync, clonefrom, replicatefrom, Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                nofailover,
+                noloadbalance,
+                nosync,
+                clonefrom,
+                replicatefrom,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The tag {@code sync_priority}: standbys with a higher one are preferred as synchronous standbys, and 0 is {@code nosync}. */

@@ -45,17 +45,17 @@ final class LeadershipEvolution {
 
     static ClusterState on(ClusterState state, RevocationStarted e) {
         return begin(
-                        state,
-                        new LeadershipChange.Revocation(
-                                e.operation(),
-                                e.epoch(),
-                                e.from(),
-                                e.standbys(),
-                                e.recordedAt(),
-                                e.failedAt(),
-                                e.suspectedAt(),
-                                e.candidate(),
-                                e.at()));
+                state,
+                new LeadershipChange.Revocation(
+                        e.operation(),
+                        e.epoch(),
+                        e.from(),
+                        e.standbys(),
+                        e.recordedAt(),
+                        e.failedAt(),
+                        e.suspectedAt(),
+                        e.candidate(),
+                        e.at()));
     }
 
     static ClusterState on(ClusterState state, FailoverStarted e) {
@@ -72,22 +72,22 @@ final class LeadershipEvolution {
 
     static ClusterState on(ClusterState state, FailoverCompleted e) {
         return isUnfinished(state, e.operation())
-                        ? finish(state)
-                        : lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at());
+                ? finish(state)
+                : lead(afterRestore(state, e.at()), e.epoch(), e.leader(), e.timeline(), e.at());
     }
 
     static ClusterState on(ClusterState state, FailoverAbandoned e) {
         return isUnfinished(state, e.operation())
-                        ? finish(state)
-                        : onFailoverAbandoned(IntegrityEvolution.on(state, e), e);
+                ? finish(state)
+                : onFailoverAbandoned(IntegrityEvolution.on(state, e), e);
     }
 
     static ClusterState on(ClusterState state, SwitchoverStarted e) {
         return begin(
-                        IntegrityEvolution.on(state, e).toBuilder()
-                                .rollout(rollout -> rollout.withStep(e.from(), e.operation(), e.at()))
-                                .build(),
-                        LeadershipChange.Switchover.begun(e.operation(), e.epoch(), e.from(), e.to(), e.at()));
+                IntegrityEvolution.on(state, e).toBuilder()
+                        .rollout(rollout -> rollout.withStep(e.from(), e.operation(), e.at()))
+                        .build(),
+                LeadershipChange.Switchover.begun(e.operation(), e.epoch(), e.from(), e.to(), e.at()));
     }
 
     static ClusterState on(ClusterState state, SwitchoverPrepared e) {
@@ -96,7 +96,7 @@ final class LeadershipEvolution {
 
     static ClusterState on(ClusterState state, SwitchoverLeaderStopped e) {
         return withSwitchover(
-                        state, e.operation(), s -> s.stopped(new LeadershipChange.StoppedAt(e.endOfWal(), e.at())));
+                state, e.operation(), s -> s.stopped(new LeadershipChange.StoppedAt(e.endOfWal(), e.at())));
     }
 
     static ClusterState on(ClusterState state, SwitchoverCompleted e) {

@@ -1,7 +1,7 @@
 package io.matriarch.simulator.fault;
 
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.value.Require;
+import io.matriarch.protocol.value.Withers;
 import java.util.Comparator;
 import java.util.List;
 
@@ -24,7 +24,8 @@ public record FaultPlan(
         boolean whileBuilding,
         List<PlannedFault> faults,
         ZoneLayout zones,
-        SyncLayout sync) implements FaultPlanBuilder.With {
+        SyncLayout sync)
+        implements FaultPlanBuilder.With {
 
     public static final int LEAST_NODES = 2;
     public static final int MOST_NODES = 9;

@@ -25,10 +25,19 @@ public record StoredPlan(
         Optional<Duration> rto,
         OptionalLong rpoBytes,
         FaultPlan plan,
-        Optional<Workload> workload) implements StoredPlanBuilder.With {
+        Optional<Workload> workload)
+        implements StoredPlanBuilder.With {
 
     /** A plan with only its seed. */
     public static StoredPlan of(long seed, FaultPlan plan) {
-        return new StoredPlan(Optional.empty(), Optional.empty(), Optional.empty(), OptionalLong.of(seed), Optional.empty(), OptionalLong.empty(), plan, Optional.empty());
+        return new StoredPlan(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.of(seed),
+                Optional.empty(),
+                OptionalLong.empty(),
+                plan,
+                Optional.empty());
     }
 }

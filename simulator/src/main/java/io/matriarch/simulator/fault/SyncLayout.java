@@ -53,7 +53,16 @@ public record SyncLayout(SyncPolicy policy, int preferred, Duration failoverDela
             return instance;
         }
         var old = instance.patroni();
-        var tags = new PatroniTags(old.nofailover(), old.noloadbalance(), old.nosync(), old.clonefrom(), old.replicatefrom(), old.priority(), Optional.of(new TreeMap<>(Map.of("sync_priority", "2"))), Optional.empty());
-        return new InstanceSpec(instance.id(), instance.address(), instance.role()).withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags))));
+        var tags = new PatroniTags(
+                old.nofailover(),
+                old.noloadbalance(),
+                old.nosync(),
+                old.clonefrom(),
+                old.replicatefrom(),
+                old.priority(),
+                Optional.of(new TreeMap<>(Map.of("sync_priority", "2"))),
+                Optional.empty());
+        return new InstanceSpec(instance.id(), instance.address(), instance.role())
+                .withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags))));
     }
 }

@@ -44,7 +44,8 @@ public final class DemotionIsFinal implements Checker {
     @Override
     public void on(long atNanos, TraceEvent traceEvent) {
         if (traceEvent instanceof PledgeSaved(var instance, var persisted)) {
-            if (persisted.assignment()
+            if (persisted
+                    .assignment()
                     .filter(goal -> !(goal instanceof Assignment.Lead))
                     .isPresent()) {
                 demoted.add(instance);

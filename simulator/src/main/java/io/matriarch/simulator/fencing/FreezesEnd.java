@@ -47,7 +47,8 @@ public final class FreezesEnd implements Checker {
             findings.violated(
                     Invariant.WRITABLE_ONLY_UNDER_AUTHORITY,
                     atNanos,
-                    "%s stays frozen although its agent has accepted epoch %s".formatted(instance, persisted.accepted()));
+                    "%s stays frozen although its agent has accepted epoch %s"
+                            .formatted(instance, persisted.accepted()));
         }
     }
 

@@ -49,7 +49,8 @@ public final class LeaderKeyIsReleased implements Checker {
             sinceNanos = atNanos;
         }
         if (traceEvent instanceof PledgeSaved(var instance, var persisted)) {
-            var another = persisted.assignment()
+            var another = persisted
+                    .assignment()
                     .filter(goal -> !(goal instanceof Assignment.Lead))
                     .isPresent();
             if (another ? giveWay.add(instance) : giveWay.remove(instance)) {

@@ -91,7 +91,8 @@ public final class NoStaleCommandTakesEffect implements Checker {
                     "the persisted epoch of %s decreases from %s to %s"
                             .formatted(saved.instance(), before, persisted.accepted()));
         }
-        persisted.assignment()
+        persisted
+                .assignment()
                 .map(Assignment::epoch)
                 .filter(goal -> goal.isBefore(before))
                 .ifPresent(goal -> violated(

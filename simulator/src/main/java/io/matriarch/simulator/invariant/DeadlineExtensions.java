@@ -48,7 +48,8 @@ public final class DeadlineExtensions {
                 }
                 last.remove(request.leader());
             } else {
-                promises.told(atNanos, by, request).ifPresent(asked -> extend(request.leader(), request.epoch(), asked));
+                promises.told(atNanos, by, request)
+                        .ifPresent(asked -> extend(request.leader(), request.epoch(), asked));
             }
         }
     }
@@ -86,7 +87,9 @@ public final class DeadlineExtensions {
     /** Whether its last extension has expired; true only once for each. */
     public boolean hasJustExpired(InstanceId instance, long atNanos) {
         var extension = last.get(instance);
-        return extension != null && atNanos - extension.sentNanos() > ttlNanos && !extension.equals(ended.put(instance, extension));
+        return extension != null
+                && atNanos - extension.sentNanos() > ttlNanos
+                && !extension.equals(ended.put(instance, extension));
     }
 
     /** The holder of the leader key, or without one the writable instance whose deadline is extended. */

@@ -34,7 +34,7 @@ public final class OrchestratorServer {
         start(OrchestratorProcess.ownJar());
     }
 
-    void start(Path jar) throws InterruptedException {
+    public void start(Path jar) throws InterruptedException {
         OrchestratorProcess.start(children, workDirectory, Namespaces.inside(namespace), api, time, jar);
     }
 

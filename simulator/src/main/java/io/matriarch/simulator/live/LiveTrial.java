@@ -287,7 +287,18 @@ public final class LiveTrial implements AutoCloseable {
         private TrialResult result(List<TimedEvent> seen) {
             var counts = new TreeMap<>(coverage.counts());
             checkers.exempted().forEach((reason, often) -> counts.put(TrialResult.EXEMPTED + reason, often));
-            return new TrialResult(seed, plan, violations, checkers.outages(), kept.losses(), 0, seen.size(), observations.nowNanos(), counts, Duration.ofNanos(wholeNanos - healedNanos), Optional.empty());
+            return new TrialResult(
+                    seed,
+                    plan,
+                    violations,
+                    checkers.outages(),
+                    kept.losses(),
+                    0,
+                    seen.size(),
+                    observations.nowNanos(),
+                    counts,
+                    Duration.ofNanos(wholeNanos - healedNanos),
+                    Optional.empty());
         }
 
         private List<String> notDone() {

@@ -89,7 +89,14 @@ final class PostgresServers implements AutoCloseable {
         for (var member : members) {
             var own = new ServerSettings(
                     member.instance(), member.address(), settings, members, PASSWORD, PASSWORD, new TreeMap<>());
-            var adapter = new LocalPostgres(Home.below(bench.directory(), member.instance(), List.of()), own, account(), ExtensionSupply.NONE, bench.ticker(), bench.pause(), InstantSource.system());
+            var adapter = new LocalPostgres(
+                    Home.below(bench.directory(), member.instance(), List.of()),
+                    own,
+                    account(),
+                    ExtensionSupply.NONE,
+                    bench.ticker(),
+                    bench.pause(),
+                    InstantSource.system());
             servers.add(new Server(adapter, member.address(), settings.port()));
         }
     }

@@ -1,14 +1,14 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.fault.SyncLayout;
-import io.matriarch.simulator.fault.ZoneLayout;
-import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.corpus.Corpus;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Profile;
 import io.matriarch.simulator.fault.StoredPlan;
+import io.matriarch.simulator.fault.SyncLayout;
 import io.matriarch.simulator.fault.Target;
+import io.matriarch.simulator.fault.Workload;
+import io.matriarch.simulator.fault.ZoneLayout;
 import io.matriarch.simulator.time.RandomSource;
 import io.matriarch.simulator.trial.TrialSettings;
 import java.util.ArrayList;
@@ -119,7 +119,11 @@ sealed interface FaultScenario {
 
         @Override
         public TrialSettings settings(TrialSettings usual) {
-            return usual.with().leastNodes(nodes).mostNodes(nodes).workload(Workload.REMOTE_ONLY).build();
+            return usual.with()
+                    .leastNodes(nodes)
+                    .mostNodes(nodes)
+                    .workload(Workload.REMOTE_ONLY)
+                    .build();
         }
 
         @Override
@@ -139,7 +143,11 @@ sealed interface FaultScenario {
         @Override
         public FaultPlan plan(TrialSettings settings, long seed) {
             var plan = faults.plan(settings, seed);
-            return plan.with().offline(1).zones(ZoneLayout.NONE).sync(SyncLayout.DEFAULT).build();
+            return plan.with()
+                    .offline(1)
+                    .zones(ZoneLayout.NONE)
+                    .sync(SyncLayout.DEFAULT)
+                    .build();
         }
     }
 

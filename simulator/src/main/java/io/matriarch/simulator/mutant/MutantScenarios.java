@@ -34,6 +34,14 @@ public final class MutantScenarios {
 
     private static StoredPlan plan(Mutant mutant, TrialSettings usual, int seed) {
         var settings = mutant.exposure().settings(usual);
-        return new StoredPlan(Optional.of("%s-%d".formatted(mutant.name(), seed)), Optional.of("It would show if " + mutant.wrong() + "."), Optional.empty(), OptionalLong.of(seed), Optional.of(settings.bounds().rto()), OptionalLong.of(settings.bounds().rpoBytes()), mutant.exposure().plan(settings, seed), Optional.empty());
+        return new StoredPlan(
+                Optional.of("%s-%d".formatted(mutant.name(), seed)),
+                Optional.of("It would show if " + mutant.wrong() + "."),
+                Optional.empty(),
+                OptionalLong.of(seed),
+                Optional.of(settings.bounds().rto()),
+                OptionalLong.of(settings.bounds().rpoBytes()),
+                mutant.exposure().plan(settings, seed),
+                Optional.empty());
     }
 }

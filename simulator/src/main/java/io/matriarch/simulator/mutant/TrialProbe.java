@@ -1,7 +1,7 @@
 package io.matriarch.simulator.mutant;
 
-import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.calibration.Calibration;
+import io.matriarch.simulator.fault.Workload;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.EndlessException;
@@ -44,7 +44,11 @@ public final class TrialProbe implements LongFunction<List<String>>, AutoCloseab
 
     /** Longer trials, for scenarios with several faults in a row. */
     private static TrialSettings lasting(TrialSettings usual) {
-        return usual.with().length(usual.length().plus(LONGER)).faultsUntil(usual.faultsUntil().plus(LONGER)).workload(Workload.REMOTE_ONLY).build();
+        return usual.with()
+                .length(usual.length().plus(LONGER))
+                .faultsUntil(usual.faultsUntil().plus(LONGER))
+                .workload(Workload.REMOTE_ONLY)
+                .build();
     }
 
     @Override

@@ -76,7 +76,8 @@ final class VirtualActions {
         proof = Optional.of(new ProvenDeadline(
                 found,
                 persisted.lease().isPresent(),
-                persisted.assignment()
+                persisted
+                        .assignment()
                         .filter(goal -> !(goal instanceof Assignment.Lead))
                         .isPresent(),
                 now));

@@ -24,7 +24,19 @@ final class VirtualConfigs {
                 passwords.put(role.name(), new Secret(role.name().value() + " " + role.passwordRevision()));
             }
         }
-        var plain = new AgentConfig(profile.instance(), profile.address(), "/pg", Optional.empty(), ETCD.endpoints(profile.settings().etcdEndpoints()), profile.lease(), profile.settings(), profile.members(), new Secret("postgres"), new Secret("replicator"), passwords).withPaused(Optional.of(true).filter(_ -> profile.paused()));
+        var plain = new AgentConfig(
+                        profile.instance(),
+                        profile.address(),
+                        "/pg",
+                        Optional.empty(),
+                        ETCD.endpoints(profile.settings().etcdEndpoints()),
+                        profile.lease(),
+                        profile.settings(),
+                        profile.members(),
+                        new Secret("postgres"),
+                        new Secret("replicator"),
+                        passwords)
+                .withPaused(Optional.of(true).filter(_ -> profile.paused()));
         var config = profile.rotation()
                 .map(step -> plain.with(new PasswordChange(step.mark(), List.of())))
                 .orElse(plain);

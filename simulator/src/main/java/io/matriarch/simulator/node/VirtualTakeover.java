@@ -75,7 +75,10 @@ record VirtualTakeover(AgentEnvironment host, HandoverFiles files, VirtualAgent 
     private void keep(Assignment assignment, Optional<LeaderLease.LeaseHandle> held, Runnable then) {
         host.stateFile()
                 .write(
-                        PersistedState.NONE.withAccepted(assignment.epoch()).withAssignment(Optional.of(assignment)).withLease(held),
+                        PersistedState.NONE
+                                .withAccepted(assignment.epoch())
+                                .withAssignment(Optional.of(assignment))
+                                .withLease(held),
                         agent,
                         saved -> {
                             if (saved) {

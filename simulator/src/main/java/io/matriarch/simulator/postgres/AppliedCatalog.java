@@ -37,7 +37,8 @@ final class AppliedCatalog {
     ParameterReport addTo(ParameterReport report, boolean standby) {
         return applied.isEmpty()
                 ? report
-                : new ParameterReport(report.declared(), report.pending(), report.held(), report.refused()).withContents(standby ? applied.map(this::confirming) : applied);
+                : new ParameterReport(report.declared(), report.pending(), report.held(), report.refused())
+                        .withContents(standby ? applied.map(this::confirming) : applied);
     }
 
     private DatabaseObjectsReport confirming(DatabaseObjectsReport report) {

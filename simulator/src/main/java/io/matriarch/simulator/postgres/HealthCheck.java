@@ -155,7 +155,21 @@ final class HealthCheck {
             data.faults.mark = data.flushed;
         }
         var waits = server.isStuck() || (data.hasLostItsEnd() && !server.replay.isPaused());
-        return new PostgresReport(ServerState.RUNNING, Optional.of(standby ? ServerRole.STANDBY : ServerRole.PRIMARY), Optional.of(data.system), Optional.of(data.branch.timeline), data.hasLostItsEnd() ? Optional.empty() : Optional.of(new Lsn(data.flushed)), standby ? Optional.of(new Lsn(server.replayed())) : Optional.empty(), standby ? Optional.of(upstream()) : Optional.empty(), server.senders.links(), Optional.of(data.version()), Optional.empty(), supplies(), Optional.of(agent.contents.addTo(server.parameterReport(), standby)), waits ? Optional.of(WAITING_FOR_WAL) : Optional.empty(), Optional.empty());
+        return new PostgresReport(
+                ServerState.RUNNING,
+                Optional.of(standby ? ServerRole.STANDBY : ServerRole.PRIMARY),
+                Optional.of(data.system),
+                Optional.of(data.branch.timeline),
+                data.hasLostItsEnd() ? Optional.empty() : Optional.of(new Lsn(data.flushed)),
+                standby ? Optional.of(new Lsn(server.replayed())) : Optional.empty(),
+                standby ? Optional.of(upstream()) : Optional.empty(),
+                server.senders.links(),
+                Optional.of(data.version()),
+                Optional.empty(),
+                supplies(),
+                Optional.of(agent.contents.addTo(server.parameterReport(), standby)),
+                waits ? Optional.of(WAITING_FOR_WAL) : Optional.empty(),
+                Optional.empty());
     }
 
     private Upstream upstream() {

@@ -45,7 +45,8 @@ record WalChecks(AgentSide agent, PeerQueries questions) {
                             assess.upstream(),
                             answer -> done.accept(new WorkResult.Assessed(assess(data, assess, answer))));
                 case ServerWork.QuarantineWal _ -> done.accept(DONE);
-                case ServerWork.PublishGivenUp(var timeline, var discardable) -> done.accept(publish(timeline, discardable));
+                case ServerWork.PublishGivenUp(var timeline, var discardable) ->
+                    done.accept(publish(timeline, discardable));
                 case ServerWork.RelayGivenUp(var timeline, var source) ->
                     questions.ask(source, answer -> done.accept(relay(timeline, answer)));
             }

@@ -122,7 +122,8 @@ public final class OneTrial {
                 .withProfile(Optional.of(setup.profile().name()))
                 .withRto(Optional.of(settings.bounds().rto()))
                 .withRpoBytes(OptionalLong.of(settings.bounds().rpoBytes()))
-                .withWorkload(Optional.of(settings.workload()).filter(workload -> !workload.equals(Workload.REMOTE_ONLY)));
+                .withWorkload(
+                        Optional.of(settings.workload()).filter(workload -> !workload.equals(Workload.REMOTE_ONLY)));
     }
 
     private void keep(long seed, String json) throws IOException {

@@ -99,7 +99,14 @@ final class SettingsReader {
         if (!errors.isEmpty()) {
             return Optional.empty();
         }
-        var trial = new TrialSettings(defaults.bounds(), calibration, Math.toIntExact(least), Math.toIntExact(most), defaults.length(), defaults.faultsUntil(), workload)
+        var trial = new TrialSettings(
+                        defaults.bounds(),
+                        calibration,
+                        Math.toIntExact(least),
+                        Math.toIntExact(most),
+                        defaults.length(),
+                        defaults.faultsUntil(),
+                        workload)
                 .withBounds(rto, rpo);
         return Optional.of(new CustomSettings(trial, given.hasPath("pg_rpo"), profile));
     }

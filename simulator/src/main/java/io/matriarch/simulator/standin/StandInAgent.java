@@ -172,7 +172,23 @@ final class StandInAgent {
                         .isPresent())
                 .map(follow -> new HostProbe(follow.leaderAddress(), HostProbe.Result.NO_ANSWER));
         var detached = server.is(ServerRole.STANDBY) && receivedNanos.isEmpty();
-        return new AgentReport(sequence + 1, instance, accepted(), server.report(following().map(follow -> server.upstream(follow, silence)), standbys(with.config())), held, held.isPresent() ? timings.lease().ttl().minus(timings.lease().margin()) : Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).with().pledged(Optional.of(accepted()).filter(_ -> detached)).probe(probe).build();
+        return new AgentReport(
+                        sequence + 1,
+                        instance,
+                        accepted(),
+                        server.report(
+                                following().map(follow -> server.upstream(follow, silence)), standbys(with.config())),
+                        held,
+                        held.isPresent()
+                                ? timings.lease().ttl().minus(timings.lease().margin())
+                                : Duration.ZERO,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty())
+                .with()
+                .pledged(Optional.of(accepted()).filter(_ -> detached))
+                .probe(probe)
+                .build();
     }
 
     private List<StandbyLink> standbys(AgentConfig config) {

@@ -63,7 +63,8 @@ final class StandInLease {
 
     private void acquire(Assignment.Lead lead) {
         var quorum = lead.quorum();
-        var claim = new Claim(quorum.map(Quorum::standbys), quorum.flatMap(Quorum::revokedAt), quorum.flatMap(Quorum::held), false);
+        var claim = new Claim(
+                quorum.map(Quorum::standbys), quorum.flatMap(Quorum::revokedAt), quorum.flatMap(Quorum::held), false);
         var sent = fleet.nanos();
         call(() -> etcd.acquire(lead.epoch(), claim, ttl, TIMEOUT), result -> {
             if (result instanceof Acquisition.Taken taken) {

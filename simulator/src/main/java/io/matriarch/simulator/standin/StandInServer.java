@@ -38,14 +38,18 @@ final class StandInServer {
 
     void configure(AgentConfig config) {
         var settings = config.settings();
-        parameters = new ParameterReport(Optional.of(settings.parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>()).withContents(Optional.of(new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of())));
+        parameters = new ParameterReport(
+                        Optional.of(settings.parameterDigest()), new TreeMap<>(), List.of(), new TreeMap<>())
+                .withContents(Optional.of(new DatabaseObjectsReport(settings.databaseObjectsDigest(), List.of())));
     }
 
     /** It has no catalog, so nothing fails. */
     void carryOut(CatalogOrder order) {
         var progress = new CatalogReport.Progress(order.leaving(List.of(), List.of()), List.of(), order.drops());
         var report = new CatalogReport(Optional.of(progress), List.of(), List.of());
-        parameters = new ParameterReport(parameters.declared(), parameters.pending(), parameters.held(), parameters.refused()).withContents(parameters.contents().map(contents -> contents.with(report)));
+        parameters = new ParameterReport(
+                        parameters.declared(), parameters.pending(), parameters.held(), parameters.refused())
+                .withContents(parameters.contents().map(contents -> contents.with(report)));
     }
 
     boolean is(ServerRole wanted) {
@@ -86,6 +90,20 @@ final class StandInServer {
             return PostgresReport.of(ServerState.ABSENT);
         }
         var standby = Optional.of(position).filter(_ -> is(ServerRole.STANDBY));
-        return new PostgresReport(ServerState.RUNNING, role, Optional.of(SYSTEM), Optional.of(timeline), Optional.of(position), standby, upstream, standbys, Optional.of(VERSION), Optional.empty(), SUPPLIES, Optional.of(parameters), standby.map(end -> new PostgresReport.Replay(false, Optional.of(end), Optional.empty())), Optional.empty());
+        return new PostgresReport(
+                ServerState.RUNNING,
+                role,
+                Optional.of(SYSTEM),
+                Optional.of(timeline),
+                Optional.of(position),
+                standby,
+                upstream,
+                standbys,
+                Optional.of(VERSION),
+                Optional.empty(),
+                SUPPLIES,
+                Optional.of(parameters),
+                standby.map(end -> new PostgresReport.Replay(false, Optional.of(end), Optional.empty())),
+                Optional.empty());
     }
 }

@@ -235,7 +235,13 @@ public final class TracePrinter implements History.Listener {
     /** Prints only the first of a series of failsafe requests or acknowledgements. */
     private void appeal(long at, InstanceId who, FailsafeRequest request) {
         var first = new FailsafeRequest(
-                request.leader(), request.epoch(), request.token(), 0, request.gives(), request.binds(), request.withdrawn());
+                request.leader(),
+                request.epoch(),
+                request.token(),
+                0,
+                request.gives(),
+                request.binds(),
+                request.withdrawn());
         if (!first.equals(failsafeRequests.put(who, first))) {
             say(at, who, AgentPhrases.appeal(request, who));
         }

@@ -59,7 +59,8 @@ final class InventoryRoundTrip {
         return new InstanceTags(
                 false,
                 InstanceTags.DEFAULT_WEIGHT,
-                Optional.of(new PatroniTags(nofailover, noloadbalance, nosync, false, Optional.empty()).withPriority(priority)));
+                Optional.of(new PatroniTags(nofailover, noloadbalance, nosync, false, Optional.empty())
+                        .withPriority(priority)));
     }
 
     private static Difference difference(InstanceId instance) {
@@ -67,7 +68,8 @@ final class InventoryRoundTrip {
     }
 
     private static InstanceSpec tagged(InstanceSpec plain) {
-        return new InstanceSpec(plain.id(), plain.address(), plain.role()).withTags(Optional.of(difference(plain.id()).meant()));
+        return new InstanceSpec(plain.id(), plain.address(), plain.role())
+                .withTags(Optional.of(difference(plain.id()).meant()));
     }
 
     private static String line(InstanceSpec instance) {

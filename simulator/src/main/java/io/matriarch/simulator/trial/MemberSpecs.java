@@ -25,8 +25,7 @@ final class MemberSpecs {
 
     private static final PatroniTags ONLY_FOLLOWS = tags(true, true, Optional.empty(), 3);
     private static final PatroniTags PREFERRED = tags(false, false, Optional.empty(), 2);
-    private static final PatroniTags COPIED =
-            new PatroniTags(false, false, false, true, Optional.empty());
+    private static final PatroniTags COPIED = new PatroniTags(false, false, false, true, Optional.empty());
 
     private MemberSpecs() {}
 
@@ -53,7 +52,8 @@ final class MemberSpecs {
                         });
             } else {
                 var copied = plan.offline() > 0 && id.equals(relay) && seq != preferred && between.nextBoolean();
-                members.add(new InstanceSpec(id, address, seq == 1 ? DeclaredRole.PRIMARY : DeclaredRole.REPLICA).withTags(seq == preferred ? tagged(PREFERRED) : copied ? tagged(COPIED) : Optional.empty()));
+                members.add(new InstanceSpec(id, address, seq == 1 ? DeclaredRole.PRIMARY : DeclaredRole.REPLICA)
+                        .withTags(seq == preferred ? tagged(PREFERRED) : copied ? tagged(COPIED) : Optional.empty()));
             }
         }
         return members.stream().map(plan.sync()::tag).map(plan.zones()::place).toList();

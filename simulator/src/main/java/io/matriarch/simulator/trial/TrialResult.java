@@ -49,7 +49,18 @@ public record TrialResult(
             long traceEvents,
             long virtualNanos,
             SortedMap<String, Integer> coverage) {
-        this(seed, plan, violations, outages, losses, digest, traceEvents, virtualNanos, coverage, Duration.ZERO, Optional.empty());
+        this(
+                seed,
+                plan,
+                violations,
+                outages,
+                losses,
+                digest,
+                traceEvents,
+                virtualNanos,
+                coverage,
+                Duration.ZERO,
+                Optional.empty());
     }
 
     public TrialResult {

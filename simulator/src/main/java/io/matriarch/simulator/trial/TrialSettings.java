@@ -1,8 +1,8 @@
 package io.matriarch.simulator.trial;
 
-import io.matriarch.protocol.value.Withers;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.value.Require;
+import io.matriarch.protocol.value.Withers;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
@@ -32,7 +32,8 @@ public record TrialSettings(
         int mostNodes,
         Duration length,
         Duration faultsUntil,
-        Workload workload) implements TrialSettingsBuilder.With {
+        Workload workload)
+        implements TrialSettingsBuilder.With {
 
     /** The time reserved for building the cluster, since plans are drawn before its real duration is known. */
     private static final Duration BUILDING = Duration.ofSeconds(15);
@@ -56,7 +57,8 @@ public record TrialSettings(
 
     /** 120 virtual seconds, including building the cluster and its recovery. */
     public static TrialSettings defaults(Calibration calibration) {
-        return new TrialSettings(Bounds.DEFAULT, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
+        return new TrialSettings(
+                Bounds.DEFAULT, calibration, 3, 5, Duration.ofSeconds(120), Duration.ofSeconds(60), Workload.DEFAULT);
     }
 
     /** The settings under test. */
@@ -71,7 +73,10 @@ public record TrialSettings(
     public TrialSettings withBounds(Duration rto, long rpoBytes) {
         var needed = rto.multipliedBy(4);
         var longer = needed.compareTo(length) > 0;
-        return with().bounds(new Bounds(rto, rpoBytes)).length(longer ? needed : length).faultsUntil(longer ? needed.dividedBy(2) : faultsUntil).build();
+        return with().bounds(new Bounds(rto, rpoBytes))
+                .length(longer ? needed : length)
+                .faultsUntil(longer ? needed.dividedBy(2) : faultsUntil)
+                .build();
     }
 
     /** These with what a profile says of its clusters. */
@@ -99,7 +104,9 @@ public record TrialSettings(
 
     private TrialSettings until(Duration lastFault) {
         var until = lastFault.plus(BUILDING);
-        return with().length(until.plus(length.minus(faultsUntil))).faultsUntil(until).build();
+        return with().length(until.plus(length.minus(faultsUntil)))
+                .faultsUntil(until)
+                .build();
     }
 
     /** Whether bounds and times are those that come with this version. */

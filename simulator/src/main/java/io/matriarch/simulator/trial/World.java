@@ -157,7 +157,15 @@ final class World {
         }
         copies = original -> spareMachine(original, randomSource, calibration);
         patroni = new VirtualPatroni(time, network, etcd, spec, nodes);
-        orchestrators = new Orchestrators(runtime, time, randomSource, calibration, history, spec.name(), number -> dependencies(number, randomSource, settings), Orchestrators.SPLIT_BRAIN_DELAY);
+        orchestrators = new Orchestrators(
+                runtime,
+                time,
+                randomSource,
+                calibration,
+                history,
+                spec.name(),
+                number -> dependencies(number, randomSource, settings),
+                Orchestrators.SPLIT_BRAIN_DELAY);
         clients = new Clients(
                 time,
                 randomSource,

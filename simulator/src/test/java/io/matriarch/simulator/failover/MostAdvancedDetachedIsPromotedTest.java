@@ -175,8 +175,11 @@ class MostAdvancedDetachedIsPromotedTest {
     private static HistoryBuilder toldOfB(Optional<Long> lagBytes) {
         var verdict = new CandidateVerdict(
                 B, Verdict.ELIGIBLE, "has pledged", Optional.of(new Lsn(100)), Optional.of(new Timeline(1)), lagBytes);
-        var story =
-                revoked(BOTH).pledges(B, 2).pledges(C, 2).hearsDetached(B, 2, 100).hearsDetached(C, 2, 200);
+        var story = revoked(BOTH)
+                .pledges(B, 2)
+                .pledges(C, 2)
+                .hearsDetached(B, 2, 100)
+                .hearsDetached(C, 2, 200);
         return chosen(story, C, List.of(verdict), pledged(B, 2, 100), pledged(C, 2, 200));
     }
 

@@ -45,7 +45,8 @@ class NoFlappingTest {
 
     @Test
     void aLeaderMayComeBackForOtherParameters() {
-        var back = new SwitchoverStarted(new OperationId("op-9"), new Epoch(4), B, A, List.of(), VirtualTime.START).withReason(Optional.of("max_connections"));
+        var back = new SwitchoverStarted(new OperationId("op-9"), new Epoch(4), B, A, List.of(), VirtualTime.START)
+                .withReason(Optional.of("max_connections"));
         HistoryBuilder.ofAWholeCluster()
                 .begins(new Fault.ParametersChanged())
                 .ends()

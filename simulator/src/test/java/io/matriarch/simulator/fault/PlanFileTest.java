@@ -14,7 +14,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PlanFileTest {
 
-    private static final StoredPlan PLAN = new StoredPlan(Optional.of("leader-vanishes"), Optional.of("shows how a plan looks"), Optional.of("swarm"), OptionalLong.of(-17), Optional.of(Duration.ofSeconds(30)), OptionalLong.of(0), new FaultPlan(3, 1, true, false, List.of(
+    private static final StoredPlan PLAN = new StoredPlan(
+            Optional.of("leader-vanishes"),
+            Optional.of("shows how a plan looks"),
+            Optional.of("swarm"),
+            OptionalLong.of(-17),
+            Optional.of(Duration.ofSeconds(30)),
+            OptionalLong.of(0),
+            new FaultPlan(
+                    3,
+                    1,
+                    true,
+                    false,
+                    List.of(
                             new PlannedFault(
                                     Duration.ofMillis(2_500),
                                     Duration.ofSeconds(20),
@@ -25,7 +37,10 @@ class PlanFileTest {
                                     Duration.ofMillis(1),
                                     new Fault.NodeHalfCutOff(Target.ALL, true)),
                             PlannedFault.at(Duration.ofSeconds(5), new Fault.PostmasterKilled(Target.LEADER))
-                                    .upon(new FaultTrigger(Moment.KEY_TAKEN, Duration.ofMillis(8)))), ZoneLayout.NONE, SyncLayout.DEFAULT), Optional.empty());
+                                    .upon(new FaultTrigger(Moment.KEY_TAKEN, Duration.ofMillis(8)))),
+                    ZoneLayout.NONE,
+                    SyncLayout.DEFAULT),
+            Optional.empty());
 
     @Test
     void looksLikeSomethingToReadAndToChange() {

@@ -51,7 +51,9 @@ class NoStaleCommandTakesEffectTest {
         story.tells(B, new ToAgent.Perform(operation, new Epoch(2), ToAgent.Work.RESTART))
                 .happens(new TraceEvent.PledgeSaved(
                         B,
-                        PersistedState.NONE.withAccepted(new Epoch(3)).withOutcomes(List.of(new Outcome(operation, Optional.empty())))))
+                        PersistedState.NONE
+                                .withAccepted(new Epoch(3))
+                                .withOutcomes(List.of(new Outcome(operation, Optional.empty())))))
                 .violates(RULE, operation.value());
     }
 
@@ -88,8 +90,7 @@ class NoStaleCommandTakesEffectTest {
         var outcome = new Outcome(new OperationId("op-9"), Optional.empty());
         HistoryBuilder.ofAWholeCluster()
                 .happens(new TraceEvent.PledgeSaved(
-                        B,
-                        PersistedState.NONE.withAccepted(new Epoch(1)).withOutcomes(List.of(outcome, outcome))))
+                        B, PersistedState.NONE.withAccepted(new Epoch(1)).withOutcomes(List.of(outcome, outcome))))
                 .violates(RULE, "pg-test-2 performed op-9 twice");
     }
 }

@@ -62,8 +62,7 @@ class PersistBeforeAnswerTest {
                 .violates(RULE, "acknowledges the failsafe request of pg-test-1");
         HistoryBuilder.ofAWholeCluster()
                 .happens(new TraceEvent.PledgeSaved(
-                        B,
-                        PersistedState.NONE.withAccepted(new Epoch(1)).withAbstains(Optional.of(binds))))
+                        B, PersistedState.NONE.withAccepted(new Epoch(1)).withAbstains(Optional.of(binds))))
                 .happens(promises)
                 .keeps(RULE);
     }

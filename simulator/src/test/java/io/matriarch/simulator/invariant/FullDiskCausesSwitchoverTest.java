@@ -19,7 +19,10 @@ class FullDiskCausesSwitchoverTest {
 
     @Test
     void aLeaderThatHasLedForLongHandsOver() {
-        littleFreeSpaceAt(COOLED_DOWN, A).at(COOLED_DOWN + 1).switchesOver(2, A, B).keeps(Invariant.NO_FLAPPING);
+        littleFreeSpaceAt(COOLED_DOWN, A)
+                .at(COOLED_DOWN + 1)
+                .switchesOver(2, A, B)
+                .keeps(Invariant.NO_FLAPPING);
         littleFreeSpaceAt(COOLED_DOWN, A)
                 .at(COOLED_DOWN + 20)
                 .ends()

@@ -195,8 +195,10 @@ public final class HistoryBuilder {
 
     /** {@code instance} is declared a replica with these tags. */
     public HistoryBuilder tags(InstanceId instance, boolean nofailover, boolean nosync, int priority) {
-        var tags = new PatroniTags(nofailover, false, nosync, false, Optional.empty()).withPriority(Optional.of(priority));
-        var spec = new InstanceSpec(instance, new NodeAddress("10.0.0." + instance.seq()), DeclaredRole.REPLICA).withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags))));
+        var tags =
+                new PatroniTags(nofailover, false, nosync, false, Optional.empty()).withPriority(Optional.of(priority));
+        var spec = new InstanceSpec(instance, new NodeAddress("10.0.0." + instance.seq()), DeclaredRole.REPLICA)
+                .withTags(Optional.of(new InstanceTags(false, InstanceTags.DEFAULT_WEIGHT, Optional.of(tags))));
         return persists(new InstanceRedeclared(spec, now()));
     }
 
@@ -250,8 +252,7 @@ public final class HistoryBuilder {
     }
 
     public HistoryBuilder pledges(InstanceId instance, int epoch) {
-        return happens(new TraceEvent.PledgeSaved(
-                instance, PersistedState.NONE.withAccepted(new Epoch(epoch))));
+        return happens(new TraceEvent.PledgeSaved(instance, PersistedState.NONE.withAccepted(new Epoch(epoch))));
     }
 
     /** Its agent has on disk what it was told. */
@@ -406,7 +407,17 @@ public final class HistoryBuilder {
         var storage = new StorageReport(Optional.of(damage), Optional.empty(), false, List.of(), Optional.empty());
         return happens(new TraceEvent.Heard(
                 ORCHESTRATOR,
-                new AgentReport(1, id, new Epoch(1), server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 1, Optional.empty()), Optional.empty(), Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).withStorage(Optional.of(storage))));
+                new AgentReport(
+                                1,
+                                id,
+                                new Epoch(1),
+                                server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 1, Optional.empty()),
+                                Optional.empty(),
+                                Duration.ZERO,
+                                Optional.empty(),
+                                List.of(),
+                                Optional.empty())
+                        .withStorage(Optional.of(storage))));
     }
 
     /** The orchestrator hears from a standby what keeps it from leading. */
@@ -440,14 +451,33 @@ public final class HistoryBuilder {
     public HistoryBuilder hearsOutcome(InstanceId id, AgentReport.Outcome outcome) {
         return happens(new TraceEvent.Heard(
                 ORCHESTRATOR,
-                new AgentReport(1, id, new Epoch(1), server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 100), Optional.empty(), Duration.ZERO, Optional.empty(), List.of(outcome), Optional.empty())));
+                new AgentReport(
+                        1,
+                        id,
+                        new Epoch(1),
+                        server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 100),
+                        Optional.empty(),
+                        Duration.ZERO,
+                        Optional.empty(),
+                        List.of(outcome),
+                        Optional.empty())));
     }
 
     /** The orchestrator hears from a standby that it has consented to what the leader asked when etcd was away. */
     public HistoryBuilder hearsConsent(InstanceId id, FailsafeRequest appeal) {
         return happens(new TraceEvent.Heard(
                 ORCHESTRATOR,
-                new AgentReport(1, id, new Epoch(1), server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 100), Optional.empty(), Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).withAppeal(Optional.of(appeal))));
+                new AgentReport(
+                                1,
+                                id,
+                                new Epoch(1),
+                                server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), 100),
+                                Optional.empty(),
+                                Duration.ZERO,
+                                Optional.empty(),
+                                List.of(),
+                                Optional.empty())
+                        .withAppeal(Optional.of(appeal))));
     }
 
     /** The orchestrator hears from a standby that is on that timeline. */
@@ -493,7 +523,20 @@ public final class HistoryBuilder {
             Optional<AgentReport.HealthCondition> ailment) {
         return happens(new TraceEvent.Heard(
                 ORCHESTRATOR,
-                new AgentReport(1, id, new Epoch(accepted), server, held, Duration.ZERO, Optional.empty(), List.of(), Optional.empty()).with().pledged(pledged).ailment(ailment).build()));
+                new AgentReport(
+                                1,
+                                id,
+                                new Epoch(accepted),
+                                server,
+                                held,
+                                Duration.ZERO,
+                                Optional.empty(),
+                                List.of(),
+                                Optional.empty())
+                        .with()
+                        .pledged(pledged)
+                        .ailment(ailment)
+                        .build()));
     }
 
     @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // as reports have it

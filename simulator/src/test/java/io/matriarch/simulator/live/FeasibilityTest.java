@@ -3,11 +3,11 @@ package io.matriarch.simulator.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.simulator.fault.SyncLayout;
-import io.matriarch.simulator.fault.ZoneLayout;
 import io.matriarch.simulator.fault.FaultKind;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.Profile;
+import io.matriarch.simulator.fault.SyncLayout;
+import io.matriarch.simulator.fault.ZoneLayout;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +33,8 @@ final class FeasibilityTest {
 
     @Test
     void noClusterFollowsAServerOutside() {
-        assertThat(Feasibility.obstacle(new FaultPlan(3, 0, true, false, List.of(), ZoneLayout.NONE, SyncLayout.DEFAULT)))
+        assertThat(Feasibility.obstacle(
+                        new FaultPlan(3, 0, true, false, List.of(), ZoneLayout.NONE, SyncLayout.DEFAULT)))
                 .isPresent();
         assertThat(Feasibility.obstacle(new FaultPlan(3, List.of()))).isEmpty();
         assertThatThrownBy(() -> Feasibility.possible(Profile.named("standby-cluster")))

@@ -79,7 +79,14 @@ class OrchestratorsTest {
         history.listen((at, traceEvent) -> happened.add(traceEvent));
         var ids = new int[1];
         var randomSource = new RandomSource(seed);
-        orchestrators = new Orchestrators(runtime, runtime.time(), randomSource, GuessedCalibration.guessed(), history, CLUSTER, number -> {
+        orchestrators = new Orchestrators(
+                runtime,
+                runtime.time(),
+                randomSource,
+                GuessedCalibration.guessed(),
+                history,
+                CLUSTER,
+                number -> {
                     var mine = new SilentAgents(runtime.time());
                     agents.put(number, mine);
                     return new ClusterDependencies(
@@ -92,7 +99,8 @@ class OrchestratorsTest {
                             instance -> randomSource.of("supervisor " + instance),
                             Optional.empty(),
                             (_, done) -> done.accept(new HandoverProgress.Outcome.Failed("no hosts in this test")));
-                }, Orchestrators.SPLIT_BRAIN_DELAY);
+                },
+                Orchestrators.SPLIT_BRAIN_DELAY);
         orchestrators.whenGone(number -> agents.get(number).cutOff());
     }
 

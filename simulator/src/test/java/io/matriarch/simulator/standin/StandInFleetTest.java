@@ -52,7 +52,9 @@ class StandInFleetTest {
             send(instance, new ToAgent.Configure(config(instance)));
         }
         assign(PRIMARY, lead(1));
-        assign(STANDBY, new Assignment.Follow(new Epoch(1), PRIMARY, ADDRESS, 5432, true, Optional.empty()).withQuorum(true));
+        assign(
+                STANDBY,
+                new Assignment.Follow(new Epoch(1), PRIMARY, ADDRESS, 5432, true, Optional.empty()).withQuorum(true));
         pass(1);
     }
 

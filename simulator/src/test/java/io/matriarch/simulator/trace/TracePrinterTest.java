@@ -114,10 +114,7 @@ class TracePrinterTest {
                 new Assignment.Lead(NEXT, false, Optional.empty(), Optional.empty(), Optional.empty()));
         story.on(seconds(21.001), new TraceEvent.Told("orchestrator-1", PG2, lead));
         story.on(seconds(21.0015), new TraceEvent.Told("orchestrator-1", PG2, lead));
-        story.on(
-                seconds(21.002),
-                new TraceEvent.PledgeSaved(
-                        PG2, PersistedState.NONE.withAccepted(NEXT)));
+        story.on(seconds(21.002), new TraceEvent.PledgeSaved(PG2, PersistedState.NONE.withAccepted(NEXT)));
         story.on(seconds(21.003), new TraceEvent.KeyTaken("pg-sim-2", NEXT, 99));
         var promote = new ServerWork.Promote(Duration.ofSeconds(10), Optional.empty());
         story.on(seconds(21.004), new TraceEvent.WorkBegun(PG2, promote, NEXT));

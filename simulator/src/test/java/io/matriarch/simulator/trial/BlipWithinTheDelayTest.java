@@ -24,7 +24,10 @@ class BlipWithinTheDelayTest {
                 var cut = faults.removeLast();
                 faults.add(cut.at(cut.at().plusMillis(millis)));
                 var result = trial.run(
-                        settings, stored.plan().withFaults(faults), stored.seed().orElseThrow(), History.Precision.MOMENTS);
+                        settings,
+                        stored.plan().withFaults(faults),
+                        stored.seed().orElseThrow(),
+                        History.Precision.MOMENTS);
                 assertThat(result.violations()).as("%d ms later", millis).isEmpty();
             }
         }

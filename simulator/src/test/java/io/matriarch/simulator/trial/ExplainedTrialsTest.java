@@ -83,10 +83,7 @@ final class ExplainedTrialsTest {
     void theOutageIsWhatClientsSawLessTheirWayToTheNewPrimary(long rpoBytes) {
         var crash =
                 new PlannedFault(Duration.ofSeconds(5), Duration.ofSeconds(30), new Fault.HostCrashed(Target.LEADER));
-        var result = run(
-                DEFAULTS.withBounds(DEFAULTS.bounds().rto(), rpoBytes),
-                new FaultPlan(3, List.of(crash)),
-                1);
+        var result = run(DEFAULTS.withBounds(DEFAULTS.bounds().rto(), rpoBytes), new FaultPlan(3, List.of(crash)), 1);
 
         var seen = result.outages().getFirst();
         assertThat(log.between(Instant.MIN, Instant.MAX, LATER)

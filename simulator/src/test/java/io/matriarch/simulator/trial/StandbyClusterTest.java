@@ -2,13 +2,13 @@ package io.matriarch.simulator.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.simulator.fault.SyncLayout;
-import io.matriarch.simulator.fault.ZoneLayout;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.fault.Fault;
 import io.matriarch.simulator.fault.FaultPlan;
 import io.matriarch.simulator.fault.PlannedFault;
+import io.matriarch.simulator.fault.SyncLayout;
+import io.matriarch.simulator.fault.ZoneLayout;
 import io.matriarch.simulator.history.History;
 import io.matriarch.simulator.history.TraceEvent;
 import io.matriarch.simulator.runtime.AkkaRuntime;

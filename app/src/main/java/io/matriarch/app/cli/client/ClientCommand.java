@@ -1,9 +1,9 @@
 package io.matriarch.app.cli.client;
 
 import io.matriarch.app.cli.shell.HelpOption;
-import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Shell;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
 
 /** The base of all commands that call the server. */
 public abstract class ClientCommand implements Callable<Integer> {

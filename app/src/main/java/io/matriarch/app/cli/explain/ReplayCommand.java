@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.explain;
 
-import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.app.cli.client.ClientCommand;
@@ -8,6 +7,7 @@ import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.wire.StateBody;
 import io.matriarch.orchestrator.wire.VerificationBody;

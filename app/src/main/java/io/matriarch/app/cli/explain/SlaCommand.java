@@ -1,12 +1,12 @@
 package io.matriarch.app.cli.explain;
 
-import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.Query;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Table;
 import io.matriarch.app.cli.shell.Times;

@@ -1,9 +1,9 @@
 package io.matriarch.app.cli.host;
 
-import io.matriarch.app.cli.shell.HelpOption;
-import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.HelpOption;
+import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.app.runtime.WallClock;
 import io.matriarch.orchestrator.prepare.Doctor;

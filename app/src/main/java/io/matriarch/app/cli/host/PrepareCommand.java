@@ -1,11 +1,11 @@
 package io.matriarch.app.cli.host;
 
-import io.matriarch.app.cli.shell.HelpOption;
 import io.matriarch.app.cli.handover.PatroniMembers;
 import io.matriarch.app.cli.inventory.CallerSecrets;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.DestroysText;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.HelpOption;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.app.runtime.WallClock;

@@ -91,7 +91,8 @@ public final class ApplyCommand extends PlannedCommand {
         var secrets = new CallerSecrets(file, vault, shell().environment());
         var text = secrets.inventoryText();
         var files = NamedFiles.of(file, text);
-        var request = new ApplyRequest(file.toString(), text, Optional.of(isDryRun()), Optional.of(files)).withStrict(Optional.of(strict).filter(on -> on))
+        var request = new ApplyRequest(file.toString(), text, Optional.of(isDryRun()), Optional.of(files))
+                .withStrict(Optional.of(strict).filter(on -> on))
                 .withSecrets(secrets.neededBy(text, files));
         if (isDryRun()) {
             return preview(server, request);

@@ -53,7 +53,8 @@ record BuildStatus(
                                 row.instance(),
                                 row.state(),
                                 row.note().map(" (%s)"::formatted).orElse("")));
-        var healthy = rows.stream().filter(RowBody::isHealthy).map(RowBody::instance).collect(Collectors.toSet());
+        var healthy =
+                rows.stream().filter(RowBody::isHealthy).map(RowBody::instance).collect(Collectors.toSet());
         var contents = pending.stream().filter(healthy::contains).map("%s has roles or databases pending"::formatted);
         return Stream.concat(servers, contents).toList();
     }

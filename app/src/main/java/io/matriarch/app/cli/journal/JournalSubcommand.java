@@ -1,11 +1,10 @@
 package io.matriarch.app.cli.journal;
 
-import io.matriarch.app.cli.shell.HelpOption;
-import picocli.CommandLine.Mixin;
-import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.HelpOption;
+import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.config.ConfigError;
 import io.matriarch.orchestrator.config.ConfigLoader;
@@ -26,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the subcommands of {@code journal} and {@code audit} share. Database credentials come from configuration files, never from arguments. */

@@ -1,8 +1,8 @@
 package io.matriarch.app.cli.shell;
 
-import picocli.CommandLine.Mixin;
 import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 

@@ -1,7 +1,6 @@
 package io.matriarch.app.cli.simulator;
 
 import io.matriarch.app.cli.shell.HelpOption;
-import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.Pause;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;

@@ -1,7 +1,6 @@
 package io.matriarch.app.cli.simulator;
 
 import io.matriarch.app.cli.shell.HelpOption;
-import picocli.CommandLine.Mixin;
 import io.matriarch.app.cli.shell.Subcommand;
 import io.matriarch.simulator.calibration.Calibration;
 import io.matriarch.simulator.determinism.DigestOutput;
@@ -48,6 +47,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.status;
 
-import io.matriarch.app.cli.shell.OutputFormat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -11,6 +10,7 @@ import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.EventPrinter;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.OutputFormat;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Times;
 import io.matriarch.orchestrator.event.EventTypes;
