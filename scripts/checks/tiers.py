@@ -19,7 +19,7 @@ INVENTORY = "inventory settings variable defaults yaml"
 # Each with the directories and files of its feature. A feature has the same package name in every module.
 FIRST_TIER_TESTS = {
     "PackageSystemIT": "packaging pom.xml package launch.sh install.md",
-    "GettingStartedSystemIT": f"packaging host prepare survey ssh {INVENTORY} getting-started.md etcd.md",
+    "GettingStartedSystemIT": f"packaging host prepare survey etcdadmin ssh {INVENTORY} getting-started.md etcd.md",
     "AccessSystemIT": f"access catalog login {SIDECARS}",
     "AdoptSystemIT": "handover patroni",
     "BackupsSystemIT": "backup backrest restore recovery repository job",
@@ -74,7 +74,7 @@ def system_step(test: str) -> Step:
 
 
 def matrix_step(version: int) -> Step:
-    feature = "postgres postmaster server sql parameter wal slot rejoin" if version in (14, 18) else ""
+    feature = "agent" if version in (14, 18) else ""
     # One test is of the slot synchronization that PostgreSQL has from version 17 on.
     return Step(f"matrix:{version}", f"./dev matrix {version}", feature, True, may_skip=int(version < 17))
 

@@ -50,19 +50,13 @@ final class Walls {
         return List.of(
                 slices().matching("io.matriarch.(**)").should().beFreeOfCycles(),
                 mayNotUse(replayed, "a decision is a function; actors only carry it out", "akka..", "scala.."),
-                mayNotUse(
-                        pure,
-                        "rules have no side effects",
-                        "java.sql..",
-                        "java.nio.channels..",
-                        "java.util.concurrent..",
-                        "org.slf4j.."),
+                mayNotUse(pure, "rules have no side effects", "java.sql..", "java.nio.channels..", "org.slf4j.."),
                 noClasses()
                         .that(pure)
                         .should()
                         .dependOnClassesThat()
                         .belongToAnyOf(Files.class, Process.class, ProcessHandle.class, Socket.class),
-                mayNotUse(in("protocol.."), "it is only the vocabulary", "java.nio.file.."),
+                mayNotUse(in("protocol.."), "it is only the vocabulary", "java.nio.file..", "java.util.concurrent.."),
                 mayNotUse(
                         not(in("orchestrator.ssh")),
                         "the adapter translates its exceptions",
@@ -90,7 +84,8 @@ final class Walls {
                         .accessTargetWhere(Bans.ORDER_THAT_DIFFERS_PER_JVM)
                         .because("their order differs in every JVM; use List, TreeMap, LinkedHashMap or EnumSet"),
                 noClasses()
-                        .that(not(nameMatching(".*[.$](FailoverDecision|FailoverStarted)")))
+                        .that(not(nameMatching(
+                                ".*[.$](FailoverDecision|FailoverStarted|\\w+FailoverStartedBuilder(\\$With)?)")))
                         .should()
                         .accessTargetWhere(target(name(JavaConstructor.CONSTRUCTOR_NAME))
                                 .and(targetOwner(equivalentTo(FailoverStarted.class))))

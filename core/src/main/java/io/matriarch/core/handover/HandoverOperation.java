@@ -20,6 +20,8 @@ import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.state.Handover;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,12 +35,12 @@ public record HandoverOperation(DecisionContext context, Handover handover) impl
     private static final String SLOTS_LEFT = "; any replication slots of the former members are left for you to drop";
 
     /** No Patroni runs on a host that answers, so it is safe to fail over. */
-    private static final Set<HandoverStep> RESUMABLE = Set.of(
+    private static final Set<HandoverStep> RESUMABLE = EnumSet.of(
             HandoverStep.MOVE_STANDBY, HandoverStep.MANAGE_PRIMARY, HandoverStep.DROP_SLOTS, HandoverStep.SUSPEND);
 
     /** The steps of an adoption before Patroni is stopped on any host. */
-    public static final Set<HandoverStep> UNDOABLE =
-            Set.of(HandoverStep.INSTALL, HandoverStep.PAUSE_PATRONI, HandoverStep.VERIFY, HandoverStep.PREPARE);
+    public static final Set<HandoverStep> UNDOABLE = Collections.unmodifiableSet(
+            EnumSet.of(HandoverStep.INSTALL, HandoverStep.PAUSE_PATRONI, HandoverStep.VERIFY, HandoverStep.PREPARE));
 
     public static Stream<HandoverOperation> in(DecisionContext context) {
         return context.state().handover().stream().map(handover -> new HandoverOperation(context, handover));

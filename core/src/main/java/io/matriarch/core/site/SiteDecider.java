@@ -14,7 +14,6 @@ import io.matriarch.protocol.site.SiteToken;
 import io.matriarch.protocol.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Decides the {@code site} commands. */
@@ -133,7 +132,7 @@ public final class SiteDecider {
                 && view.report(view.leader())
                         .flatMap(AgentReport::site)
                         .filter(site -> site.servers().size() + site.problems().size()
-                                >= Set.copyOf(view.pair().get().hosts()).size())
+                                >= view.pair().get().hosts().stream().distinct().count())
                         .isEmpty()) {
             return peerMayWrite("the agent of %s has not reported whether %s still accepts writes"
                     .formatted(view.leader(), view.peer()));

@@ -11,6 +11,7 @@ import io.matriarch.orchestrator.yaml.YamlReading.Document;
 import io.matriarch.orchestrator.yaml.YamlReading.Malformed;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,7 +132,7 @@ class YamlReaderTest {
 
     @Test
     void decodesByTheByteOrderMark() throws IOException {
-        for (var encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+        for (var encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             assertThat(YamlReader.decode("\uFEFFa: \u00e4".getBytes(encoding))).isEqualTo("a: \u00e4");
         }
         assertThat(YamlReader.decode(new byte[0])).isEmpty();

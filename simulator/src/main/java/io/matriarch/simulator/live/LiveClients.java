@@ -138,8 +138,8 @@ final class LiveClients {
         var properties = properties(lab);
         if (onTheHost) {
             properties.setProperty("socketFactory", UnixSocketFactory.class.getName());
-            // No timeout: a local client waits until it is answered or interrupted.
-            properties.setProperty("socketTimeout", "0");
+            // Longer than any trial. With 0 the driver would read again after an interrupt.
+            properties.setProperty("socketTimeout", "3600");
             properties.setProperty("socketFactoryArg", lab.socket(host).toString());
         }
         return DriverManager.getConnection(lab.url(host), properties);
