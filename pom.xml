@@ -59,7 +59,8 @@
     <flyway.version>13.15.0</flyway.version>
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
-    <h2.version>2.6.260</h2.version>
+    <!-- The newest that Flyway has verified; it warns of a newer one at each start. -->
+    <h2.version>2.5.252</h2.version>
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>2.23.1</jackson.version>
     <!-- Flyway's own; ours is Jackson 2. -->
@@ -799,7 +800,7 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:AnnotateFormatMethod:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-(test-)?sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:AnnotateFormatMethod:OFF</arg>
                 <!-- For a forked javac, which is what a toolchain of another JDK than Maven's means; .mvn/jvm.config has
                      the same for the javac inside Maven. -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>

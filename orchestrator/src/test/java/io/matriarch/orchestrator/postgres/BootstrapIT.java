@@ -544,7 +544,8 @@ class BootstrapIT {
                     for (var file : files.filter(Files::isRegularFile).toList()) {
                         if (Files.readString(file, java.nio.charset.StandardCharsets.ISO_8859_1)
                                 .contains("s3cret")) {
-                            assertThat(file).isEqualTo(member.home().secrets().resolve("pgpass"));
+                            var secrets = member.home().secrets();
+                            assertThat(file).isIn(secrets.resolve("pgpass"), secrets.resolve("pgpass-programs"));
                             assertThat(Files.getPosixFilePermissions(file)).hasSize(2);
                         }
                     }

@@ -91,7 +91,7 @@ class ShippedRuntimeIT {
     void theCacheHasTheLambdasOfAPromotion() throws IOException {
         try (var cache = new GZIPInputStream(Files.newInputStream(SHIPPED.resolve("cache.tar.gz")))) {
             var bytes = new String(cache.readAllBytes(), StandardCharsets.ISO_8859_1);
-            assertThat(bytes.indexOf("postgres/Promoting$$Lambda")).isPositive();
+            assertThat(bytes.indexOf("server/StandbyPromotion$$Lambda")).isPositive();
         }
     }
 

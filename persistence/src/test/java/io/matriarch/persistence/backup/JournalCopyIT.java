@@ -128,7 +128,8 @@ class JournalCopyIT {
                 }
             };
             var rows = new BackupFile(directory.resolve(kind + ".bak"))
-                    .create(out -> JournalCopy.backup(database.dataSource(), out, writing), false, Progress.NONE);
+                    .create(out -> JournalCopy.backup(database.dataSource(), out, writing), false, Progress.NONE)
+                    .rows();
 
             assertThat(written).hasValue(5);
             assertThat(rows).isEqualTo(before);
