@@ -115,7 +115,7 @@ final class ProtocolMutants {
                         "an agent reports a task as completed before persisting that, so a restarted agent would repeat it",
                         drawn("restart"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        readAnotherField("agent.rules.Reporting#outcomes", "saved", "pledge")),
+                        readAnotherField("agent.rules.Reporting#outcomes", "saved", "persisted")),
                 mutant(
                         "older-word-overrules",
                         "a delayed assignment overrides a newer one of the same epoch",
@@ -191,13 +191,13 @@ final class ProtocolMutants {
                         "an agent acts in an epoch before persisting it",
                         drawn("host-crashed"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        readAnotherField("agent.rules.StepContext#isEpochPersisted", "saved", "pledge")),
+                        readAnotherField("agent.rules.StepContext#isEpochPersisted", "saved", "persisted")),
                 mutant(
                         "answers-before-pledge",
                         "an agent acknowledges an epoch before persisting it",
                         drawn("host-crashed"),
                         Invariant.PLEDGE_BEFORE_ANSWER,
-                        readAnotherField("agent.rules.Reporting#build", "saved", "pledge")),
+                        readAnotherField("agent.rules.Reporting#build", "saved", "persisted")),
                 mutant(
                         "news-not-heard-first",
                         "reports that arrive during a journal write are read only after the decision is executed, so a recovered primary is demoted",
