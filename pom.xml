@@ -83,7 +83,7 @@
     <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.37.1</protobuf.version>
     <record.builder.version>52</record.builder.version>
-    <!-- The last that stores through jclouds, which S3Server reads. -->
+    <!-- S3Server reads its store through jclouds; a newer version is untried. -->
     <s3proxy.version>3.3.0</s3proxy.version>
     <servlet.version>6.1.0</servlet.version>
     <slf4j.version>2.0.20</slf4j.version>

@@ -15,6 +15,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -47,8 +49,15 @@ final class Walls {
                 "orchestrator.defaults",
                 "orchestrator.yaml");
         var replayed = in("protocol..", "core..", "agent..").or(inventory);
+        // These two serve assignments, and are no part of the policy.
+        var failoverPolicy = in("core.failover", "core.observation")
+                .and(not(nameMatching(".*\\.(CascadingReplication|Streaming)(\\$.*)?")));
         return List.of(
                 slices().matching("io.matriarch.(**)").should().beFreeOfCycles(),
+                slices().assignedFrom(filesOf(failoverPolicy))
+                        .should()
+                        .beFreeOfCycles()
+                        .because("the failover policy has to be readable from the top down"),
                 mayNotUse(replayed, "a decision is a function; actors only carry it out", "akka..", "scala.."),
                 mayNotUse(pure, "rules have no side effects", "java.sql..", "java.nio.channels..", "org.slf4j.."),
                 noClasses()
@@ -63,13 +72,14 @@ final class Walls {
                         "net.schmizz..",
                         "com.hierynomus.."),
                 mayNotUse(
-                        not(in("etcd..")),
+                        not(in("etcd.admin", "etcd.client", "etcd.move", "etcd.vip", "etcd.watch")),
                         "the adapter translates its exceptions",
                         "io.etcd..",
                         "io.grpc..",
                         "io.vertx.."),
                 noClasses()
-                        .that(not(in("core.time", "etcd.runtime", "app.runtime")))
+                        .that(not(in("etcd.runtime", "app.runtime")
+                                .or(nameMatching("io\\.matriarch\\.core\\.time\\.Ticker(\\$.*)?"))))
                         .should()
                         .accessTargetWhere(Bans.REAL_TIME_OR_CHANCE)
                         .because(
@@ -101,6 +111,24 @@ final class Walls {
             }
         }
         return resideInAnyPackage(names);
+    }
+
+    /** One slice for each source file. A generated builder belongs to its record, and is left out. */
+    private static SliceAssignment filesOf(DescribedPredicate<JavaClass> part) {
+        return new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                var file = type.getName().replaceFirst("\\$.*", "");
+                return part.test(type) && !file.endsWith("Builder")
+                        ? SliceIdentifier.of(file)
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "the files that " + part.getDescription();
+            }
+        };
     }
 
     private static ArchRule mayNotUse(DescribedPredicate<JavaClass> part, String reason, String... packages) {

@@ -607,7 +607,7 @@ public final class Scene {
         return this;
     }
 
-    /** A standby that has persisted the last epoch and receives from nobody. */
+    /** A standby that has persisted the last epoch and receives no WAL. */
     public Scene detachedAt(int seq, String lsn) {
         return detached(seq, server(ServerState.RUNNING, Optional.of(ServerRole.STANDBY), lsn, false));
     }
