@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -31,10 +30,6 @@ public final class ControlBytes {
     private static final int CHECKPOINT = 32;
     private static final int REDO = 40;
     private static final int CHECKPOINT_TIMELINE = 48;
-    private static final int RECOVERY_END = 136;
-    private static final int RECOVERY_TIMELINE = 144;
-    private static final int FIRST_SETTING = 180;
-    private static final int SEGMENT_BYTES = 228;
 
     /** By their numbers, as pg_controldata calls them. */
     private static final List<String> STATES = List.of(
@@ -54,6 +49,27 @@ public final class ControlBytes {
             "max_prepared_transactions",
             "max_locks_per_transaction");
 
+    /** The offsets that depend on the version, on a 64-bit machine. */
+    private record Layout(int recoveryEnd, int firstSetting, int segmentBytes, int checksum) {
+
+        /**
+         * By pg_control's version number: 1300 is PostgreSQL 13 to 16. 17 has put wal_level into padding, 18 has added
+         * default_char_signedness behind the fields that are read, and 19 has a longer checkpoint record before them.
+         */
+        static Optional<Layout> of(int version) {
+            return switch (version) {
+                case 1_300, 1_700 -> Optional.of(new Layout(136, 180, 228, 288));
+                case 1_800 -> Optional.of(new Layout(136, 180, 228, 292));
+                case 1_905 -> Optional.of(new Layout(144, 188, 240, 308));
+                default -> Optional.empty();
+            };
+        }
+
+        int recoveryTimeline() {
+            return recoveryEnd + Long.BYTES;
+        }
+    }
+
     private ControlBytes() {}
 
     /**
@@ -65,21 +81,23 @@ public final class ControlBytes {
 
     public static Optional<ControlFile> parse(byte[] file) {
         var bytes = ByteBuffer.wrap(file).order(ByteOrder.nativeOrder());
-        if (file.length < LAYOUT + Integer.BYTES || !isWhole(bytes)) {
+        if (file.length < LAYOUT + Integer.BYTES) {
             return Optional.empty();
         }
         try {
-            return Optional.of(fields(bytes));
+            return Layout.of(bytes.getInt(LAYOUT))
+                    .filter(layout -> isWhole(bytes, layout.checksum()))
+                    .map(layout -> fields(bytes, layout));
         } catch (IllegalArgumentException damaged) {
             return Optional.empty();
         }
     }
 
-    private static ControlFile fields(ByteBuffer bytes) {
+    private static ControlFile fields(ByteBuffer bytes, Layout layout) {
         var state = bytes.getInt(STATE);
         Require.that(state >= 0 && state < STATES.size(), "unknown cluster state %s", state);
-        var recoveryEnd = new Lsn(bytes.getLong(RECOVERY_END));
-        var recoveryTimeline = bytes.getInt(RECOVERY_TIMELINE);
+        var recoveryEnd = new Lsn(bytes.getLong(layout.recoveryEnd()));
+        var recoveryTimeline = bytes.getInt(layout.recoveryTimeline());
         return new ControlFile(
                 new SystemIdentifier(Long.toUnsignedString(bytes.getLong(SYSTEM))),
                 STATES.get(state),
@@ -88,16 +106,11 @@ public final class ControlBytes {
                 new Timeline(bytes.getInt(CHECKPOINT_TIMELINE)),
                 Optional.of(recoveryEnd).filter(end -> !end.equals(Lsn.ZERO)),
                 recoveryTimeline == 0 ? Optional.empty() : Optional.of(new Timeline(recoveryTimeline)),
-                bytes.getInt(SEGMENT_BYTES),
-                settings(bytes));
+                bytes.getInt(layout.segmentBytes()),
+                settings(bytes, layout.firstSetting()));
     }
 
-    private static boolean isWhole(ByteBuffer bytes) {
-        var offset = checksumOffset(bytes.getInt(LAYOUT));
-        if (offset.isEmpty()) {
-            return false;
-        }
-        var checksum = offset.getAsInt();
+    private static boolean isWhole(ByteBuffer bytes, int checksum) {
         if (bytes.limit() < checksum + Integer.BYTES) {
             return false;
         }
@@ -106,23 +119,10 @@ public final class ControlBytes {
         return (int) sum.getValue() == bytes.getInt(checksum);
     }
 
-    /**
-     * The offset of the checksum on a 64-bit machine, by layout: 1300 is PostgreSQL 13 to 16. The fields that are read
-     * have the same place in all of them: 17 has put wal_level into padding, and 18 has added default_char_signedness
-     * behind them.
-     */
-    private static OptionalInt checksumOffset(int layout) {
-        return switch (layout) {
-            case 1_300, 1_700 -> OptionalInt.of(288);
-            case 1_800 -> OptionalInt.of(292);
-            default -> OptionalInt.empty();
-        };
-    }
-
-    private static SortedMap<String, Integer> settings(ByteBuffer bytes) {
+    private static SortedMap<String, Integer> settings(ByteBuffer bytes, int first) {
         var settings = new TreeMap<String, Integer>();
         for (var i = 0; i < SETTINGS.size(); i++) {
-            settings.put(SETTINGS.get(i), bytes.getInt(FIRST_SETTING + i * Integer.BYTES));
+            settings.put(SETTINGS.get(i), bytes.getInt(first + i * Integer.BYTES));
         }
         return settings;
     }

@@ -32,11 +32,15 @@ public final class WalPages implements AutoCloseable {
     private static final int SYSTEM = 24;
     private static final int SEGMENT_BYTES = 32;
     private static final int BLOCK_BYTES = 36;
-    private static final int ALL_FLAGS = 0x000F;
     private static final int LONG_HEADER = 0x0002;
     private static final int BEGINS_CONTINUED = 0x0001;
     /** XLP_FIRST_IS_OVERWRITE_CONTRECORD: a crash aborted the record that the previous page began. */
     private static final int BEGINS_ANEW = 0x0008;
+
+    /** With this magic number, PostgreSQL 19 has dropped XLP_BKP_REMOVABLE and given its bit to that flag. */
+    private static final int FIRST_MAGIC_WITH_THREE_FLAGS = 0xD11C;
+
+    private static final int BEGINS_ANEW_OF_THREE = 0x0004;
 
     private final Path directory;
     private final LongFunction<Timeline> timelines;
@@ -85,7 +89,15 @@ public final class WalPages implements AutoCloseable {
         }
 
         boolean beginsAnew() {
-            return (bytes.getShort(FLAGS) & BEGINS_ANEW) != 0;
+            return (bytes.getShort(FLAGS) & (hasThreeFlags() ? BEGINS_ANEW_OF_THREE : BEGINS_ANEW)) != 0;
+        }
+
+        private boolean hasOnlyKnownFlags() {
+            return (bytes.getShort(FLAGS) & ~(hasThreeFlags() ? 0b111 : 0b1111)) == 0;
+        }
+
+        private boolean hasThreeFlags() {
+            return Short.toUnsignedInt(bytes.getShort(MAGIC)) >= FIRST_MAGIC_WITH_THREE_FLAGS;
         }
     }
 
@@ -133,7 +145,7 @@ public final class WalPages implements AutoCloseable {
         var isKnown = bytes.getInt(TIMELINE) > 0
                 && bytes.getInt(TIMELINE) <= timelines.apply(segment).value();
         unknownTimeline |= !isKnown;
-        return (flags & ~ALL_FLAGS) == 0
+        return page.hasOnlyKnownFlags()
                 && ((flags & LONG_HEADER) != 0) == isFirst
                 && isKnown
                 && (!isFirst

@@ -17,6 +17,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** On WAL as PostgreSQL writes it; {@link EndOfWalIT} has what it writes itself. */
 class WalRecordsTest {
@@ -28,6 +30,7 @@ class WalRecordsTest {
 
     private Path directory;
     private ByteBuffer wal;
+    private int magic = 0xD110;
     private int at;
     private long previous;
 
@@ -68,16 +71,29 @@ class WalRecordsTest {
         assertThat(end(FIRST)).contains(new Lsn(FIRST + end));
     }
 
-    @Test
-    void aRecordThatWasGivenUpIsPassedOver() throws IOException {
+    /** With the magic numbers of PostgreSQL 15, 18 and 19. */
+    @ParameterizedTest
+    @CsvSource({"0xD110, 0x0008", "0xD118, 0x0008", "0xD122, 0x0004"})
+    void aRecordThatWasGivenUpIsPassedOver(int version, int flag) throws IOException {
+        magic = version;
+        page(0, 0);
         write(60, 0);
         var last = previous;
         write(9_000, 0);
         previous = last;
-        page(PAGE_BYTES, 0x0008);
+        page(PAGE_BYTES, flag);
         at = PAGE_BYTES + 24;
         write(60, 0);
         assertThat(end(FIRST)).contains(new Lsn(FIRST + PAGE_BYTES + 24 + 64));
+    }
+
+    @Test
+    void beforePostgreSql19TheThirdFlagGivesNothingUp() throws IOException {
+        magic = 0xD118;
+        page(0, 0);
+        write(9_000, 0);
+        page(PAGE_BYTES, 0x0005);
+        assertThat(end(FIRST)).contains(new Lsn(FIRST + at));
     }
 
     @Test
@@ -104,7 +120,7 @@ class WalRecordsTest {
     }
 
     private void page(int offset, int flags) {
-        wal.putShort(offset, (short) 0xD110).putShort(offset + 2, (short) flags);
+        wal.putShort(offset, (short) magic).putShort(offset + 2, (short) flags);
         wal.putInt(offset + 4, 3).putLong(offset + 8, FIRST + offset);
     }
 
