@@ -35,7 +35,7 @@ record ReplayWait(
 
     private static final String QUERY = """
             SELECT pg_catalog.pg_last_wal_replay_lsn()::text, pg_catalog.pg_is_wal_replay_paused(), coalesce(wait_event, ''),
-                   wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%'
+                   wait_event_type = 'Lock' OR wait_event IN ('BufferPin', 'BufferCleanup') OR wait_event LIKE 'RecoveryConflict%'
               FROM pg_catalog.pg_stat_activity WHERE backend_type = 'startup'""";
 
     private record Status(Lsn replayed, boolean paused, String waitEvent, boolean conflict) {

@@ -76,7 +76,7 @@ final class StatusQuery {
                    w.status, w.sender_host, w.flushed_lsn, w.latest_end_lsn,
                    CASE WHEN r.standby THEN pg_is_wal_replay_paused() END AS paused,
                    CASE WHEN r.standby THEN
-                       (SELECT CASE WHEN wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%'
+                       (SELECT CASE WHEN wait_event_type = 'Lock' OR wait_event IN ('BufferPin', 'BufferCleanup') OR wait_event LIKE 'RecoveryConflict%'
                                     THEN 'RECOVERY_CONFLICT'
                                     WHEN wait_event IN ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval',
                                                         'RestoreCommand', 'WalReceiverExit')

@@ -25,7 +25,7 @@ public record ReplayBlockers(Sql sql, Waiting waiting) {
 
     /**
      * pg_locks names the holders of a lock; pg_blocking_pids does not know the startup process. Of a snapshot conflict it is only known that the session has a snapshot, and of a buffer pin
-     * or a tablespace that it is in a transaction.
+     * or a tablespace that it is in a transaction. From PostgreSQL 19 on the wait for a pin is called BufferCleanup.
      */
     private static final String TERMINATE = """
             SELECT a.pid, a.usename, a.datname, s.wait_event_type || '/' || s.wait_event, pg_catalog.pg_terminate_backend(a.pid)
@@ -35,7 +35,7 @@ public record ReplayBlockers(Sql sql, Waiting waiting) {
                            (SELECT held.pid FROM pg_catalog.pg_locks wanted JOIN pg_catalog.pg_locks held USING (locktype, database, relation)
                             WHERE wanted.pid = s.pid AND NOT wanted.granted AND held.granted)
                        WHEN s.wait_event = 'RecoveryConflictSnapshot' THEN a.backend_xmin IS NOT NULL
-                       WHEN s.wait_event_type = 'BufferPin' OR s.wait_event LIKE 'RecoveryConflict%' THEN a.xact_start IS NOT NULL
+                       WHEN s.wait_event IN ('BufferPin', 'BufferCleanup') OR s.wait_event LIKE 'RecoveryConflict%' THEN a.xact_start IS NOT NULL
                        ELSE false END""";
 
     private static final String RESUME =
