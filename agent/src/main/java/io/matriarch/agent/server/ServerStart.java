@@ -40,6 +40,9 @@ record ServerStart(
             installation.deleteSocketLock(server.settings);
             installation.forgetUndoneAlterations();
             slots.beforeStart(role instanceof StartAs.Standby);
+            if (role instanceof StartAs.Standby || role instanceof StartAs.DetachedStandby) {
+                slots.dropConflictDetection();
+            }
             if (role instanceof StartAs.Standby(var leader, var _)) {
                 comparison.passOverTornRecord(leader);
             }

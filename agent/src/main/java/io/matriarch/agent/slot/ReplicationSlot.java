@@ -38,6 +38,9 @@ public record ReplicationSlot(
     /** The slots of a subscription's initial table copies, which restart by themselves. */
     private static final Pattern TABLE_SYNC = Pattern.compile("pg_\\d+_sync_\\d+_\\d+");
 
+    /** From PostgreSQL 19 on, a primary makes it for subscriptions with retain_dead_tuples. SQL can neither create nor drop it. */
+    public static final String CONFLICT_DETECTION = "pg_conflict_detection";
+
     private static final String QUERY = """
             SELECT slot_name, coalesce(database, ''), coalesce(plugin, ''), active, restart_lsn, confirmed_flush_lsn,
                    catalog_xmin IS NOT NULL, xmin IS NOT NULL,
@@ -77,7 +80,7 @@ public record ReplicationSlot(
     }
 
     public static boolean isOfAUser(String name, ClusterName cluster) {
-        return !isOfAMember(name, cluster) && !isOfATableCopy(name);
+        return !isOfAMember(name, cluster) && !isOfATableCopy(name) && !name.equals(CONFLICT_DETECTION);
     }
 
     public static boolean isOfATableCopy(String name) {

@@ -257,6 +257,18 @@ public final class UserSlots implements AutoCloseable {
         }
     }
 
+    /** For a stopped server that will be a standby. Nothing advances that slot there, and its feedback would hold back the primary's VACUUM. */
+    public void dropConflictDetection() throws IOException {
+        var slot = home.data().resolve("pg_replslot").resolve(ReplicationSlot.CONFLICT_DETECTION);
+        if (Files.exists(slot)) {
+            // PostgreSQL deletes a directory with this suffix when it starts.
+            var dropped = slot.resolveSibling(ReplicationSlot.CONFLICT_DETECTION + ".tmp");
+            files.deleteTree(dropped);
+            files.rename(slot, dropped);
+            LOG.info("dropped the replication slot {}, which only a primary uses", ReplicationSlot.CONFLICT_DETECTION);
+        }
+    }
+
     /** Forgets all findings, because the data directory or its role has changed. */
     public synchronized void forget() {
         if (source != null && !inRound) {
