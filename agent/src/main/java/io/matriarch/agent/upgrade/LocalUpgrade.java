@@ -1,6 +1,7 @@
 package io.matriarch.agent.upgrade;
 
 import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.directory.WalVolume;
 import io.matriarch.agent.postgres.PostgresServer;
@@ -14,6 +15,7 @@ import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.system.Waiting;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
@@ -147,11 +149,18 @@ public final class LocalUpgrade implements UpgradeSteps {
             var layout = new UpgradeLayout(home.data(), files, account);
             directories.requireNoTablespaceFilesOf(order.to());
             layout.requireMovable();
+            var dropped = new DefaultParameters(settings.cluster()).droppedByUpgrade(order.from(), order.to());
+            InheritedConfiguration.of(home)
+                    .ifPresent(own -> dropped.removeAll(own.parameters().keySet()));
             try {
                 return rehearsal()
-                        .check(layout.warnings(
-                                order.from(),
-                                settings.cluster().value(NamedSetting.WAL).isPresent()));
+                        .check(
+                                layout.warnings(
+                                        order.from(),
+                                        settings.cluster()
+                                                .value(NamedSetting.WAL)
+                                                .isPresent()),
+                                dropped);
             } finally {
                 files.deleteTree(directories.work());
             }

@@ -1,8 +1,10 @@
 package io.matriarch.agent.upgrade;
 
+import io.matriarch.protocol.postgres.LockTable;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
@@ -69,8 +71,18 @@ record UpgradeLockTable(int locksPerTransaction, int processes) {
     }
 
     /** max_locks_per_transaction of the new server during pg_upgrade. */
-    int locksForRestore() {
-        return Math.max(locksPerTransaction, Math.ceilDiv(LOCKS_FOR_RESTORE, processes));
+    int locksForRestore(int major) {
+        return Math.max(locksPerTransaction, Math.ceilDiv(LOCKS_FOR_RESTORE, processes)) * LockTable.factor(major);
+    }
+
+    /** What the operator has to know if the new version holds fewer locks with the same value. */
+    Optional<String> note(int from, int to) {
+        var factor = LockTable.factor(to) / LockTable.factor(from);
+        return factor > 1
+                ? Optional.of(
+                        "PostgreSQL %d needs max_locks_per_transaction = %d to hold as many locks as now; a default follows by itself, but a value from pg_parameters, ALTER SYSTEM or an adoption stays until you raise it"
+                                .formatted(to, factor * locksPerTransaction))
+                : Optional.empty();
     }
 
     private long entries() {

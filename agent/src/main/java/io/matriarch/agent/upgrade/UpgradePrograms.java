@@ -158,7 +158,7 @@ final class UpgradePrograms {
         var options = new ArrayList<>(List.of(
                 "--no-sync",
                 "--jobs=" + jobs,
-                "--new-options=-c max_locks_per_transaction=" + locks.locksForRestore(),
+                "--new-options=-c max_locks_per_transaction=" + locks.locksForRestore(fresh.major()),
                 "--old-port=" + PORT,
                 "--new-port=" + PORT,
                 "--old-options=" + OLD_SERVER_OPTIONS));

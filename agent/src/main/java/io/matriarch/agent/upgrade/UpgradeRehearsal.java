@@ -18,8 +18,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds, while the server runs, what would make a major upgrade fail; and prepares the data directory that pg_upgrade is to fill. */
@@ -53,8 +55,12 @@ final class UpgradeRehearsal {
         this.from = from;
     }
 
-    /** On every member. Reports all that it finds at once. */
-    StepResult check(List<String> warnings) throws IOException {
+    /**
+     * On every member. Reports all that it finds at once.
+     *
+     * @param dropped the parameters in postgresql.conf that the new version will not get
+     */
+    StepResult check(List<String> warnings, Set<String> dropped) throws IOException {
         var fresh = programs.fresh();
         var problems = new ArrayList<String>();
         Stream.of("pg_upgrade", "pg_dump", "pg_dumpall", "pg_ctl", "psql", "vacuumdb")
@@ -73,7 +79,7 @@ final class UpgradeRehearsal {
                 .filter(name -> !fresh.hasExtension(name))
                 .forEach(name -> problems.add(
                         "the extension %s is not installed for PostgreSQL %s".formatted(name, fresh.major())));
-        problems.addAll(configurationProblems());
+        problems.addAll(configurationProblems(dropped));
         problems.addAll(archiving.problems(UpgradeSettings.of(queries).configured()));
         if (!problems.isEmpty()) {
             return StepResult.failed(UpgradeStep.CHECK, String.join("; ", problems));
@@ -88,14 +94,31 @@ final class UpgradeRehearsal {
     }
 
     /** With {@code -C} the new server reads postgresql.conf and the ALTER SYSTEM settings, and changes nothing. */
-    private List<String> configurationProblems() {
+    private List<String> configurationProblems(Set<String> dropped) throws IOException {
+        var file = "--config-file=" + configurationWithout(dropped);
         try {
-            programs.run("postgres", List.of("-D", directories.data().toString(), "-C", "max_connections"));
+            programs.run("postgres", List.of("-D", directories.data().toString(), "-C", "max_connections", file));
             return List.of();
         } catch (IOException rejected) {
             return List.of("PostgreSQL %s rejects the configuration: %s"
                     .formatted(programs.fresh().major(), rejected.getMessage()));
         }
+    }
+
+    /** postgresql.conf, or a copy of it with the same line numbers. */
+    private Path configurationWithout(Set<String> dropped) throws IOException {
+        var file = directories.data().resolve("postgresql.conf");
+        if (dropped.isEmpty()) {
+            return file;
+        }
+        var copy = directories.work().resolve("postgresql.conf");
+        files.write(
+                copy,
+                Files.readString(file)
+                        .lines()
+                        .map(line -> dropped.contains(line.split(" = ", 2)[0]) ? "" : line)
+                        .collect(Collectors.joining("\n", "", "\n")));
+        return copy;
     }
 
     /** The dry run, on the primary. */
@@ -139,6 +162,7 @@ final class UpgradeRehearsal {
         added.forEach((name, value) ->
                 notes.add("the new parameter %s will be %s on every member, unless pg_parameters sets it"
                         .formatted(name, value)));
+        UpgradeLockTable.of(old::number).note(from, programs.fresh().major()).ifPresent(notes::add);
         return new StepResult(
                 UpgradeStep.REHEARSE,
                 Optional.empty(),

@@ -86,6 +86,17 @@ final class UpgradeRehearsalTest {
         assertThat(locks.jobs(Map.of("a", 70L), 8)).isEqualTo(8);
     }
 
+    @Test
+    void postgreSql19NeedsTwiceTheLocks() {
+        var locks = new UpgradeLockTable(64, 100);
+
+        assertThat(locks.locksForRestore(18)).isEqualTo(160);
+        assertThat(locks.locksForRestore(19)).isEqualTo(320);
+        assertThat(locks.note(15, 19).orElseThrow()).contains("max_locks_per_transaction = 128");
+        assertThat(locks.note(15, 18)).isEmpty();
+        assertThat(locks.note(19, 20)).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -100,6 +100,20 @@ final class ClusterDefaultsTest {
     }
 
     @Test
+    void postgreSql19GetsTwiceTheLocksAndNoIoWorkers() {
+        var defaults = new DefaultParameters(spec(read(NEW, PIGSTY)).settings());
+        var declared = new DefaultParameters(
+                spec(read(NEW, PIGSTY, "pg_parameters: { io_workers: 3 }")).settings());
+
+        assertThat(defaults.on(DefaultParameters.Server.typical(18))).containsEntry("max_locks_per_transaction", "500");
+        assertThat(defaults.on(DefaultParameters.Server.typical(19)))
+                .containsEntry("max_locks_per_transaction", "1000");
+        assertThat(defaults.droppedByUpgrade(18, 19)).containsExactly("io_workers");
+        assertThat(defaults.droppedByUpgrade(17, 18)).isEmpty();
+        assertThat(declared.droppedByUpgrade(18, 19)).isEmpty();
+    }
+
+    @Test
     void pigstySortsByCWhateverTheLocale() {
         assertThat(spec(read(NEW, PIGSTY, "pg_locale: en_US.UTF-8")).settings().value(NamedSetting.LC_COLLATE))
                 .contains("C");

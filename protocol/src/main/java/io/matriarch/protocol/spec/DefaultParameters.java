@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** What {@code pg_defaults} and its related keys set on top of the agent's tuning. {@code pg_parameters} takes precedence. */
@@ -86,6 +88,14 @@ public record DefaultParameters(ClusterSettings settings) {
         }
         changed(NamedSetting.PRIMARY_DATABASE).ifPresent(name -> values.put("cron.database_name", name));
         return values;
+    }
+
+    /** The undeclared ones that only the first of these major versions gets. The second may not know them. */
+    public SortedSet<String> droppedByUpgrade(int from, int to) {
+        var names = new TreeSet<>(on(Server.typical(from)).keySet());
+        names.removeAll(on(Server.typical(to)).keySet());
+        names.removeAll(settings.parameters().keySet());
+        return names;
     }
 
     /** Those that a build of PostgreSQL or a kernel can refuse. The agent checks them as it checks declared ones. */

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.spec;
 
+import io.matriarch.protocol.postgres.LockTable;
 import io.matriarch.protocol.postgres.TuningSpec;
 import java.util.Map;
 import java.util.SortedMap;
@@ -104,7 +105,8 @@ record PigstyTemplate(ClusterSettings settings, DefaultParameters.Server server)
     /** The lock table grows with the product of both numbers, so the factor ends at 1,000. */
     private void addLocks(Map<String, String> values, int connections) {
         var factor = byKind(1, 2, 1, 1) * (preloads("citus") || preloads("timescaledb") ? 2 : 1);
-        values.put("max_locks_per_transaction", Integer.toString(factor * Math.clamp(connections, 64, 1000)));
+        var locks = factor * Math.clamp(connections, LockTable.USUAL, 1000);
+        values.put(LockTable.PARAMETER, Integer.toString(locks * LockTable.factor(server.major())));
         if (preloads("citus")) {
             values.put("max_prepared_transactions", Integer.toString(connections));
         }
@@ -117,6 +119,7 @@ record PigstyTemplate(ClusterSettings settings, DefaultParameters.Server server)
                 isTiny ? Math.max(1, cores * share / 100) : Math.max(2, Math.ceilDiv(cores * share, 100)));
         values.put("max_parallel_workers", percent.apply(byKind(50, 80, 50, 50)));
         values.put("max_parallel_maintenance_workers", percent.apply(33));
+        // PostgreSQL 19 starts I/O workers as it needs them.
         if (server.major() == 18 && !isTiny) {
             values.put(
                     "io_workers",
