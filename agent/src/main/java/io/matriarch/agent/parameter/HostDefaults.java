@@ -1,8 +1,10 @@
 package io.matriarch.agent.parameter;
 
 import io.matriarch.agent.config.Configuration;
+import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.system.ServerFiles;
+import io.matriarch.protocol.postgres.LockTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Defaults for postgresql.conf that depend on the host: where the logging collector writes, and the time zone. */
+/** Defaults for postgresql.conf that depend on the host: where the logging collector writes, the time zone, and the size of the lock table in its data's version. */
 public final class HostDefaults {
 
     /** In the data directory, so that clones and backups have it. Without it, PostgreSQL's GMT stays. */
@@ -40,6 +42,8 @@ public final class HostDefaults {
             values.put("log_truncate_on_rotation", "on");
             values.put("log_rotation_size", "0");
         }
+        var major = DataLayout.majorVersion(home.data()).orElse(0);
+        values.put(LockTable.PARAMETER, Integer.toString(LockTable.USUAL * LockTable.factor(major)));
         return values;
     }
 }
