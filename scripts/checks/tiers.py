@@ -10,7 +10,8 @@ LONG_TESTS = ("*SystemIT", "InstallationIT", "LiveIT")
 IN_CI = "ClusterLifeSystemIT"
 UPGRADE = "UpgradeSystemIT"
 ON_DEBIAN_13 = ("GettingStartedSystemIT", "PackageSystemIT")
-ON_DEBIAN_UNSTABLE = "NewestProgramsSystemIT"
+# Their packages change every day, so a release does not depend on them.
+ON_DEBIAN_UNSTABLE = ("NewestProgramsSystemIT", "Postgres19SystemIT")
 EVERYTHING = "*"
 FAILOVER = "failover leadership observation rules etcd lease sync watchdog watchdog.c fence rejoin"
 SIDECARS = "sidecar supervisor haproxy pgbouncer exporter vip"
@@ -70,7 +71,7 @@ def long_tests() -> list[str]:
 def system_step(test: str) -> Step:
     feature = f"{FIRST_TIER_TESTS[test]} {test}.java" if test in FIRST_TIER_TESTS else ""
     selected = f"{test}#fromEarlierReleases" if test == UPGRADE else test
-    return Step(f"system:{test}", f"./dev system {selected}", feature, True, blocks=test != ON_DEBIAN_UNSTABLE)
+    return Step(f"system:{test}", f"./dev system {selected}", feature, True, blocks=test not in ON_DEBIAN_UNSTABLE)
 
 
 def matrix_step(version: int) -> Step:

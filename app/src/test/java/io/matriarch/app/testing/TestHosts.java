@@ -62,6 +62,11 @@ public final class TestHosts implements AutoCloseable {
         return boot(new TestHosts(name, Map.of("TEST_HOSTS_DEBIAN", "unstable")), subnet, first, count);
     }
 
+    /** The same with Debian unstable, where apt also offers PostgreSQL 19 from experimental. */
+    public static TestHosts bootExperimental(String name, String subnet, int first, int count) {
+        return boot(new TestHosts(name, Map.of("TEST_HOSTS_DEBIAN", "experimental")), subnet, first, count);
+    }
+
     private static TestHosts boot(TestHosts hosts, String subnet, int first, int count) {
         hosts.close();
         hosts.call("up", String.valueOf(count), "--subnet", subnet, "--first", String.valueOf(first));

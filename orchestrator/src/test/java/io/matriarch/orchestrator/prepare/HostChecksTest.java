@@ -147,15 +147,15 @@ final class HostChecksTest {
 
     @Test
     void warnsOfAPostgresqlAboveTheNewestTestedOne() {
-        assertThat(problems(ready(HOST, "postgresql|18|/usr/lib/postgresql/18/bin")))
-                .isEmpty();
         assertThat(problems(ready(HOST, "postgresql|19|/usr/lib/postgresql/19/bin")))
+                .isEmpty();
+        assertThat(problems(ready(HOST, "postgresql|20|/usr/lib/postgresql/20/bin")))
                 .as("it is not chosen")
                 .isEmpty();
         assertThat(problems(ready(
-                        HOST, "postgresql|19|/usr/lib/postgresql/19/bin", "data-version|/var/lib/matriarch/pg-1|19")))
+                        HOST, "postgresql|20|/usr/lib/postgresql/20/bin", "data-version|/var/lib/matriarch/pg-1|20")))
                 .singleElement()
                 .asString()
-                .startsWith("WARNING postgresql: PostgreSQL 19 is newer than 18");
+                .startsWith("WARNING postgresql: PostgreSQL 20 is newer than 19");
     }
 }

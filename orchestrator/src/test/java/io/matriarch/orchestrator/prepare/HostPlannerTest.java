@@ -66,10 +66,10 @@ final class HostPlannerTest {
 
     @Test
     void neverChoosesAnUntestedVersion() {
-        var installed = "postgresql|19|/usr/lib/postgresql/19/bin";
+        var installed = "postgresql|20|/usr/lib/postgresql/20/bin";
 
         assertThat(plan(bare(declared().getFirst(), installed)).packages()).contains("postgresql");
-        assertThat(plan(bare(declared("pg_version: 19").getFirst(), installed)).packages())
+        assertThat(plan(bare(declared("pg_version: 20").getFirst(), installed)).packages())
                 .noneMatch(name -> name.startsWith("postgresql"));
     }
 

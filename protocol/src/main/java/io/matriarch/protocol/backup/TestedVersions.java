@@ -5,7 +5,7 @@ import java.util.Optional;
 /** The newest PostgreSQL and pgBackRest that the tests run. */
 public final class TestedVersions {
 
-    public static final int POSTGRES = 18;
+    public static final int POSTGRES = 19;
 
     private static final BackrestVersion BACKREST = new BackrestVersion(2, 60);
 
