@@ -15,7 +15,7 @@ import java.util.List;
 public record OpenTransaction(String description, Duration age, boolean local) {
 
     /** A failed transaction has no start time, and keeps its pooled connection until the client rolls it back. */
-    private static final String START =
+    public static final String START =
             "CASE state WHEN 'idle in transaction (aborted)' THEN state_change ELSE xact_start END";
 
     /** Only ASCII: the name of a role or database can be invalid in this session's encoding, which would fail the health check. */
@@ -24,7 +24,7 @@ public record OpenTransaction(String description, Duration age, boolean local) {
                 'since ' || to_char($START AT TIME ZONE 'UTC', 'HH24:MI:SS') || ' UTC') || ')'""";
 
     /** Any client can choose its application name. */
-    private static final String OF_CLIENT = "(usesysid <> 'postgres'::regrole"
+    public static final String OF_CLIENT = "(usesysid <> 'postgres'::regrole"
             + " OR (application_name NOT IN ('matriarch', 'matriarch-check') AND application_name NOT LIKE 'pgBackRest [%'))"
             + " AND (application_name <> 'matriarch-mirror' OR usesysid NOT IN (SELECT oid FROM pg_authid WHERE rolreplication))";
 

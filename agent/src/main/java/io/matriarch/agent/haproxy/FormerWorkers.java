@@ -30,8 +30,7 @@ final class FormerWorkers {
         var down = servers.stream()
                 .map(server -> " be=%s ".formatted(server.replace("/", " srv=")))
                 .toList();
-        // An HAProxy that a former agent has started may have no such socket.
-        if (down.isEmpty() || !Files.exists(master)) {
+        if (down.isEmpty()) {
             return;
         }
         for (var worker : workers()) {
@@ -45,8 +44,9 @@ final class FormerWorkers {
         }
     }
 
-    private List<String> workers() throws IOException {
-        return listedIn(HaproxySocket.ask(master, "show proc"));
+    /** Their process IDs. An HAProxy that a former agent has started may have no master socket. */
+    List<String> workers() throws IOException {
+        return Files.exists(master) ? listedIn(HaproxySocket.ask(master, "show proc")) : List.of();
     }
 
     /** By the heading, because the columns differ between versions. */

@@ -2,6 +2,7 @@ package io.matriarch.agent.haproxy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -22,6 +23,13 @@ public final class HaproxySocket {
 
     /** Sends one line and returns the answer. A process that hangs still accepts the line, so reading has a timeout. */
     public static String ask(Path socket, String question) throws IOException {
+        var answer = new ByteArrayOutputStream();
+        ask(socket, question, answer);
+        return answer.toString(StandardCharsets.UTF_8);
+    }
+
+    /** The same for a long answer. */
+    static void ask(Path socket, String question, OutputStream answer) throws IOException {
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 var selector = Selector.open()) {
             channel.connect(UnixDomainSocketAddress.of(socket));
@@ -29,12 +37,11 @@ public final class HaproxySocket {
             channel.shutdownOutput();
             channel.configureBlocking(false);
             channel.register(selector, SelectionKey.OP_READ);
-            var answer = new ByteArrayOutputStream();
             var part = ByteBuffer.allocate(PART_BYTES);
             while (selector.select(TIMEOUT_MILLIS) > 0) {
                 selector.selectedKeys().clear();
                 if (channel.read(part) < 0) {
-                    return answer.toString(StandardCharsets.UTF_8);
+                    return;
                 }
                 answer.write(part.array(), 0, part.position());
                 part.clear();

@@ -6,6 +6,7 @@ import io.matriarch.agent.directory.DataLocation;
 import io.matriarch.agent.exporter.PoolerExporter;
 import io.matriarch.agent.extension.ExtensionInstaller;
 import io.matriarch.agent.identity.IdentityGuard;
+import io.matriarch.agent.inspection.InspectionSocket;
 import io.matriarch.agent.logs.LogRotator;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.IntegrityWork;
@@ -201,6 +202,7 @@ public final class AgentMain {
                 var callbacks = new CallbackRunner(config.instance(), home.directory(), account, conditions);
                 var poolers = new PoolerExporter(home.directory(), waiting, conditions);
                 var logs = LogShipper.start(home.directory(), InstantSource.system(), Pause.real(), conditions);
+                var _ = InspectionSocket.open(agent, waiting);
                 var _ = LogRotator.start(home.directory(), Optional.of(server.logCollector()), Pause.real())) {
 
             // The JDBC driver sends the default zone with every login, and PostgreSQL refuses a name that it does not

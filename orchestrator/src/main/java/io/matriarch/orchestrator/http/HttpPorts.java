@@ -6,6 +6,7 @@ import io.matriarch.orchestrator.cluster.ClusterGateway;
 import io.matriarch.orchestrator.etcd.EtcdChanges;
 import io.matriarch.orchestrator.handover.HandoverPlanner;
 import io.matriarch.orchestrator.host.HostAccess;
+import io.matriarch.orchestrator.inspection.Inspector;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.journal.IdempotencyKeys;
 import io.matriarch.persistence.projection.EventFeed;
@@ -32,6 +33,7 @@ public record HttpPorts(
         AccessPorts access,
         ApiTls tls,
         HandoverPlanner handovers,
+        Inspector inspector,
         Optional<RepositoryHosts> repositories,
         Optional<EtcdChanges> etcdChanges,
         Optional<HostAccess> hosts) {}

@@ -173,6 +173,7 @@ public final class Orchestrator implements AutoCloseable {
                                 apiTls(settings, authority),
                                 new SurveyingPlanner(
                                         hosts, leaders, settings.installation().etcd(), blocking),
+                                connector.inspector(),
                                 Optional.of(connector.repositoryHosts()),
                                 Optional.of(etcdChanges),
                                 Optional.of(coordinateHosts(clusters, changed, connector, etcds, eventLog, system)))),

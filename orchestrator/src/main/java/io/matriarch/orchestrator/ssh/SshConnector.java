@@ -9,6 +9,7 @@ import io.matriarch.etcd.runtime.TcpProbe;
 import io.matriarch.orchestrator.backup.RepositoryHosts;
 import io.matriarch.orchestrator.etcd.EtcdSettings;
 import io.matriarch.orchestrator.host.HostPrograms;
+import io.matriarch.orchestrator.inspection.Inspector;
 import io.matriarch.orchestrator.node.NodeConnector;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.persistence.secret.SecretStore;
@@ -187,6 +188,10 @@ public final class SshConnector implements NodeConnector, AutoCloseable {
 
     public HostPrograms hostPrograms() {
         return new SshHostPrograms(this, installation);
+    }
+
+    public Inspector inspector() {
+        return new SshInspector(this, installation, threads, ticker);
     }
 
     /** For trying backup repositories from the hosts. */

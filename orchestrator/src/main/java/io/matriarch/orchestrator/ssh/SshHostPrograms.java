@@ -6,6 +6,8 @@ import io.matriarch.orchestrator.host.HostPrograms;
 import io.matriarch.orchestrator.node.NodeProfile;
 import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
 import java.time.Duration;
 import java.util.List;
@@ -53,12 +55,17 @@ record SshHostPrograms(SshConnector connector, AgentInstallation installation) i
     }
 
     private static NodeProfile profile(FleetHost host) {
-        var settings = host.cluster().settingsOf(host.id());
+        return profile(host.cluster(), host.member().spec());
+    }
+
+    /** Enough to connect to that member. */
+    static NodeProfile profile(ClusterState cluster, InstanceSpec member) {
+        var settings = cluster.settingsOf(member.id());
         return new NodeProfile(
-                host.id(),
-                host.member().spec().address(),
+                member.id(),
+                member.address(),
                 settings,
-                HostEligibility.members(host.cluster()),
+                HostEligibility.members(cluster),
                 Timings.of(settings).lease());
     }
 }

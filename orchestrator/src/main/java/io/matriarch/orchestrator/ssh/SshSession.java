@@ -300,6 +300,19 @@ final class SshSession implements AutoCloseable {
         }
     }
 
+    /** Whether an empty line arrives in time. The kernel also accepts connections for a process that is frozen. */
+    boolean isGreeted(Channel channel, Duration timeout) {
+        var first = threads.submit(() -> channel.getInputStream().read());
+        try {
+            return first.get(timeout.toMillis(), TimeUnit.MILLISECONDS) == '\n';
+        } catch (TimeoutException | ExecutionException silent) {
+            return false;
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     /** A channel through {@code relay}, a command that prints an empty line once it is connected. */
     Opening openRelay(List<String> relay) throws SshFailure {
         return within(settings.callTimeout(), "starting the relay on " + route.endpoint(), () -> {
@@ -337,7 +350,8 @@ final class SshSession implements AutoCloseable {
         }
     }
 
-    private <T> T within(Duration timeout, String what, Callable<T> work) throws SshFailure {
+    /** A timeout closes the session. */
+    <T> T within(Duration timeout, String what, Callable<T> work) throws SshFailure {
         var running = threads.submit(work);
         try {
             return running.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -109,12 +109,28 @@ stop() {
     fi
 }
 
+# Answers the orchestrator's inspections on stdin and stdout, with the agent's Java and jar. Nothing else may write to stdout.
+inspect() {
+    for word in "$@"; do
+        shift
+        case $word in
+            -XX:AOTCache=*) if is_usable_cache "${word#*=}"; then set -- "$@" "$word"; fi ;;
+            -jar) set -- "$@" -Xmx192m -Xlog:disable -Dmatriarch.log.level=OFF -cp ;;
+            agent) set -- "$@" io.matriarch.agent.inspection.InspectorMain ;;
+            --config) ;;
+            *) set -- "$@" "$word" ;;
+        esac
+    done
+    exec "$@"
+}
+
 case $action in
     run) run "$@" ;;
     await) await ;;
     stop) stop ;;
+    inspect) inspect "$@" ;;
     *)
-        echo "usage: service.sh run|await|stop" >&2
+        echo "usage: service.sh run|await|stop|inspect" >&2
         exit 2
         ;;
 esac

@@ -11,6 +11,7 @@ import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.backup.RepositoryHosts;
 import io.matriarch.orchestrator.host.HostAccess;
 import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.FakeInspector;
 import io.matriarch.orchestrator.testing.FakeTokens;
 import io.matriarch.orchestrator.testing.MemorySecrets;
 import io.matriarch.orchestrator.tls.CertificateAuthority;
@@ -63,6 +64,7 @@ public final class TestApi implements AutoCloseable {
     private final IdempotencyKeys keys;
     public final MemorySecrets secrets = new MemorySecrets();
     public final FakeHosts hosts = new FakeHosts();
+    public final FakeInspector inspector = new FakeInspector();
     public volatile boolean ready = true;
     public volatile Instant now = START;
     /** What every host says of a backup repository. */
@@ -112,6 +114,7 @@ public final class TestApi implements AutoCloseable {
                                 new AccessPorts(tokens, _ -> _ -> {}),
                                 new ApiTls(Optional.of(CA), Optional.empty()),
                                 new FakePlanner(),
+                                inspector,
                                 Optional.of((_, _, _, _) -> CompletableFuture.completedStage(repository)),
                                 Optional.empty(),
                                 Optional.of(new HostAccess(hosts, hosts, new Semaphore(0)))))

@@ -1,0 +1,58 @@
+package io.matriarch.protocol.activity;
+
+import io.matriarch.protocol.value.Withers;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A row of {@code pg_stat_activity}. Its times are by the server's clock.
+ *
+ * @param pid its process ID
+ * @param type its {@code backend_type}
+ * @param internal whether it belongs to PostgreSQL, to replication or to Matriarch; such a session cannot be ended
+ * @param role who has logged in
+ * @param database where
+ * @param application its {@code application_name}, which the client chooses
+ * @param state such as {@code active} or {@code idle in transaction}
+ * @param waitEvent type and name, such as {@code IPC:SyncRep}
+ * @param backendStart when it began
+ * @param transactionStart absent outside of a transaction
+ * @param stateChange when its present statement began, or its last one ended
+ * @param statement the first 1,024 bytes of its present or last statement; only for an admin
+ * @param lock the lock for which it waits
+ * @param peer the address and port that PostgreSQL sees; absent on the Unix socket
+ * @param origin where its client is
+ */
+@Withers
+public record Session(
+        int pid,
+        String type,
+        boolean internal,
+        Optional<String> role,
+        Optional<String> database,
+        Optional<String> application,
+        Optional<String> state,
+        Optional<String> waitEvent,
+        Instant backendStart,
+        Optional<Instant> transactionStart,
+        Optional<Instant> stateChange,
+        Optional<String> statement,
+        Optional<LockWait> lock,
+        Optional<String> peer,
+        SessionOrigin origin)
+        implements SessionBuilder.With {
+
+    public static final String AUTOVACUUM = "autovacuum worker";
+    /** The wait of a commit for its synchronous standbys. */
+    public static final String AWAITS_STANDBYS = "IPC:SyncRep";
+
+    public boolean isActive() {
+        return state.filter("active"::equals).isPresent();
+    }
+
+    /** The sessions in its way; none unless it waits for a lock. */
+    public List<Integer> blockers() {
+        return lock.map(LockWait::blockedBy).orElse(List.of());
+    }
+}
