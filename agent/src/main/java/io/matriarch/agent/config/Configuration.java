@@ -318,10 +318,6 @@ public record Configuration(
         values.put("wal_keep_size", "256MB");
         values.put("max_slot_wal_keep_size", "4GB");
         values.put("hot_standby_feedback", "on");
-        // Crash recovery begins by forcing everything to disk: one call for the file system instead of one for each
-        // file. It
-        // reports errors since Linux 5.8.
-        values.put("recovery_init_sync_method", "syncfs");
         certificate.ifPresent(pair -> {
             values.put("ssl", isEncryptionWanted() ? "on" : "off");
             values.put("ssl_cert_file", pair.certificate().toString());

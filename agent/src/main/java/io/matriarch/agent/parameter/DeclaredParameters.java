@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,6 +36,12 @@ public final class DeclaredParameters {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredParameters.class);
 
+    /**
+     * Crash recovery begins by forcing everything to disk. syncfs() is one call for the file system instead of one for each file, and
+     * reports errors since Linux 5.8. A build against an old C library lacks it, and does not start with this value.
+     */
+    private static final Map<String, String> WHERE_SUPPORTED = Map.of("recovery_init_sync_method", "syncfs");
+
     private final Path directory;
     private final Home home;
     private final Path present;
@@ -44,6 +51,7 @@ public final class DeclaredParameters {
     private final Libraries libraries;
     private final Supplier<Programs.Search> programs;
     private volatile @Nullable Validation validation;
+    private volatile @Nullable SortedMap<String, String> supported;
     private volatile SortedMap<String, Integer> least = Collections.emptySortedMap();
     private volatile List<String> held = List.of();
     private volatile List<String> missing = List.of();
@@ -96,6 +104,7 @@ public final class DeclaredParameters {
         cluster.databaseSettings()
                 .tuning()
                 .ifPresent(tuning -> usual.putAll(Tuning.of(tuning, Machine.at(hasDefaults ? wal() : directory))));
+        usual.putAll(ofThisBuild());
         usual.putAll(UpgradeSettings.storedIn(home.data()));
         if (hasDefaults) {
             var machine = Machine.at(home.data());
@@ -111,6 +120,20 @@ public final class DeclaredParameters {
         }
         values.putAll(new DefaultParameters(cluster).forced());
         return new Parameters(cluster.parameterDigest(), values, usual, least);
+    }
+
+    /** Those of {@link #WHERE_SUPPORTED} that the server's binaries accept. */
+    private SortedMap<String, String> ofThisBuild() {
+        var known = supported;
+        if (known == null) {
+            if (!(programs.get() instanceof Programs.Search.Found(var found))) {
+                return Collections.emptySortedMap();
+            }
+            known = new TreeMap<>(WHERE_SUPPORTED);
+            known.keySet().removeAll(check.refused(known, found).keySet());
+            supported = known;
+        }
+        return known;
     }
 
     private Path wal() {
@@ -145,6 +168,7 @@ public final class DeclaredParameters {
     /** Another major version accepts other parameters, and has its own libraries. */
     public void forgetVersion() {
         validation = null;
+        supported = null;
         libraries.forgetServer();
     }
 
@@ -223,6 +247,7 @@ public final class DeclaredParameters {
             return outcome;
         }
         validation = null;
+        supported = null;
         return first;
     }
 
