@@ -69,7 +69,7 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
                 .flatMap(instance -> Stream.of(
                         postgres(host, instance),
                         sidecars(host.facts(), instance),
-                        virtualIp(host.facts(), instance),
+                        virtualIp(host, instance),
                         unit(host, instance),
                         new PatroniHost(layout, host.facts()).plan(instance)))
                 .reduce(account.and(key).and(directories(host)), HostPlan::and);
@@ -172,14 +172,23 @@ record HostPlanner(NodeLayout layout, List<SurveyedHost> all) {
         return HostPlan.of(new PrepareStep.CreateDirectory(layout.user(), newBase ? layout.baseDirectory() : path));
     }
 
-    private HostPlan virtualIp(HostFacts facts, Instance instance) {
+    private HostPlan virtualIp(SurveyedHost host, Instance instance) {
+        var facts = host.facts();
+        var sudoRs = facts.answer("host", "sudo-rs");
         return instance.settings()
                 .sidecars()
                 .virtualAddress()
                 .map(vip -> new VirtualIpRule(layout.user(), instance.id(), vip))
                 .filter(rule -> !facts.has("sudo", rule.example()))
-                .map(rule -> sudo(facts)
-                        .and(HostPlan.of(new PrepareStep.WriteFile(rule.file(facts.has("host", "sudo-rs")), true))))
+                .map(rule -> sudoRs.filter(VirtualIpRule::lacksWildcards)
+                        .map(version -> HostPlan.of(HostFindings.error(
+                                host.name(),
+                                "sudo",
+                                "sudo-rs %s has no wildcards, which the rule for the virtual IP needs"
+                                        .formatted(version),
+                                "install sudo-rs 0.2.13 or later, or the original sudo")))
+                        .orElseGet(() -> sudo(facts)
+                                .and(HostPlan.of(new PrepareStep.WriteFile(rule.file(sudoRs.isPresent()), true)))))
                 .orElse(HostPlan.NOTHING);
     }
 

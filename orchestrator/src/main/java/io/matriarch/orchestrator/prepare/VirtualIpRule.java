@@ -35,6 +35,11 @@ record VirtualIpRule(String user, InstanceId instance, VirtualIpSpec vip) {
                 """.formatted(user, refresh, prefixed, commands, quiet));
     }
 
+    /** Before 0.2.13 sudo-rs takes {@code *} literally, and its visudo does not object. */
+    static boolean lacksWildcards(String sudoRsVersion) {
+        return sudoRsVersion.matches("0\\.(1\\.\\d+|2\\.(\\d|1[0-2]))(\\D.*)?");
+    }
+
     /** One of the commands, to ask sudo whether it is allowed by this or any other rule. */
     String example() {
         return "ip address del %s dev %s"

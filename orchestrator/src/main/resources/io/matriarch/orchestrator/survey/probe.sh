@@ -174,7 +174,7 @@ say host distribution "$(sed -n 's/^ID\(_LIKE\)\{0,1\}=//p' /etc/os-release 2>/d
 if libc=$(getconf GNU_LIBC_VERSION 2>/dev/null); then say host libc "$libc"; fi
 if grep -qsx 1 /sys/fs/selinux/enforce; then say host selinux; fi
 if [ -d /run/systemd/system ]; then say host systemd; fi
-if sudo --version 2>&1 | grep -q '^sudo-rs'; then say host sudo-rs; fi
+if sudo_rs=$(sudo --version 2>&1 | grep -m 1 '^sudo-rs'); then say host sudo-rs "${sudo_rs#sudo-rs }"; fi
 account
 listeners
 for question in "$@"; do
