@@ -242,6 +242,12 @@
                 </data>
                 <data>
                   <type>file</type>
+                  <src>${stage}/share/doc/matriarch/examples/needrestart.conf</src>
+                  <dst>/etc/needrestart/conf.d/matriarch-server.conf</dst>
+                  <conffile>true</conffile>
+                </data>
+                <data>
+                  <type>file</type>
                   <src>${project.build.directory}/changelog.gz</src>
                   <dst>/usr/share/doc/matriarch/changelog.gz</dst>
                 </data>

@@ -122,6 +122,9 @@ final class PackageSystemIT {
                 .as("its former owner can add to it, but not replace the orchestrator's home")
                 .isEqualTo("root admin 1775\n");
         assertThat(hosts.run(DEB, "dpkg --verify matriarch").orThrow()).isEmpty();
+        assertThat(hosts.run(DEB, "cat /etc/needrestart/conf.d/matriarch-server.conf")
+                        .orThrow())
+                .contains("override_rc");
         assertInstalled(DEB);
     }
 

@@ -17,7 +17,8 @@ record HostTools(NodeLayout layout, Instance instance) {
 
     static final RootFile NEEDRESTART = new RootFile("/etc/needrestart/conf.d/matriarch.conf", "644", """
         # A restart of the agent's unit does not restart PostgreSQL, and etcd must not restart on all hosts at once.
-        $nrconf{override_rc}{qr(^matriarch-)} = 0;
+        # Several orchestrators have to change their version together.
+        $nrconf{override_rc}{qr(^matriarch[-.])} = 0;
         """);
 
     /** The arguments for {@code probe.sh}. */

@@ -16,7 +16,10 @@ import io.matriarch.orchestrator.survey.SurveyedHost;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class HostPlannerTest {
 
@@ -147,6 +150,39 @@ final class HostPlannerTest {
                                 + " /usr/bin/arping -U -c 2 -w 2 -I * 10.0.0.9\n"));
         assertThat(plan(ready(host, "sudo|ip address del 10.0.0.9/24 dev eth0|yes")))
                 .isEqualTo(HostPlan.NOTHING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.2.5, false", "0.2.12, false", "0.2.8-1ubuntu5, false", "0.2.13, true", "0.2.100, true", "1.0.0, true"
+    })
+    void refusesAVirtualIpUnderASudoRsWithoutWildcards(String version, boolean hasWildcards) {
+        var host =
+                declared("pg_vip_enabled: true", "pg_vip_address: 10.0.0.9/24").getFirst();
+        var sudo = "host|sudo-rs|" + version;
+
+        var plan = plan(ready(host, sudo));
+
+        assertThat(steps(plan))
+                .isEqualTo(hasWildcards ? List.of("write /etc/sudoers.d/matriarch-vip-pg-1") : List.of());
+        assertThat(problems(plan.findings()))
+                .hasSize(hasWildcards ? 0 : 1)
+                .allMatch(problem -> problem.startsWith("ERROR sudo: sudo-rs %s has no wildcards".formatted(version)));
+        assertThat(plan(ready(host, sudo, "sudo|ip address del 10.0.0.9/24 dev eth0|yes")))
+                .isEqualTo(HostPlan.NOTHING);
+        assertThat(plan(ready(declared().getFirst(), sudo))).isEqualTo(HostPlan.NOTHING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "matriarch.service, true",
+        "matriarch-etcd.service, true",
+        "matriarch-agent@pg-1.service, true",
+        "matriarchy.service, false"
+    })
+    void holdsNeedrestartOffEveryUnitOfMatriarch(String unit, boolean isHeldOff) {
+        var pattern = HostTools.NEEDRESTART.text().replaceFirst("(?s).*\\{qr\\((.*)\\)} = 0;.*", "$1");
+
+        assertThat(Pattern.compile(pattern).matcher(unit).find()).isEqualTo(isHeldOff);
     }
 
     @Test
