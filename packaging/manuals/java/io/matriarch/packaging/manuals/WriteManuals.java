@@ -2,6 +2,7 @@ package io.matriarch.packaging.manuals;
 
 import static java.util.Objects.requireNonNull;
 
+import io.matriarch.app.cli.shell.BashCompletion;
 import io.matriarch.app.cli.shell.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,10 +35,10 @@ public final class WriteManuals implements Subcommand, Callable<Integer> {
     public Integer call() throws IOException {
         var product = requireNonNull(spec).root();
         Files.createDirectories(directory);
-        Files.writeString(
-                directory.resolve("completion.bash"), AutoComplete.bash(product.name(), product.commandLine()));
         var exitCode = ManPageGenerator.generateManPage(directory.toFile(), null, new boolean[0], true, product);
         appendFooters(product);
+        // Last, because it reorders the arguments.
+        Files.writeString(directory.resolve("completion.bash"), BashCompletion.of(product.commandLine()));
         return exitCode;
     }
 

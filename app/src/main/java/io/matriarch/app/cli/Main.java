@@ -42,6 +42,7 @@ import io.matriarch.app.cli.status.EventsCommand;
 import io.matriarch.app.cli.status.ListCommand;
 import io.matriarch.app.cli.status.ServicesCommand;
 import io.matriarch.app.cli.upgrade.UpgradeCommand;
+import io.matriarch.core.text.SpellingSuggestion;
 import io.matriarch.core.time.Ticker;
 import io.matriarch.etcd.runtime.CarrierThreads;
 import io.matriarch.etcd.runtime.Pause;
@@ -198,13 +199,27 @@ public final class Main implements Runnable {
     private static int onMistake(Shell shell, CommandLine.ParameterException mistake) {
         var command = mistake.getCommandLine();
         shell.err().println(mistake.getMessage());
-        if (CommandLine.UnmatchedArgumentException.printSuggestions(mistake, shell.err())
+        var meant = meantCommand(mistake);
+        meant.ifPresent(name -> shell.err()
+                .printf("Did you mean: %s %s?%n", command.getCommandSpec().qualifiedName(), name));
+        if (meant.isPresent()
+                || CommandLine.UnmatchedArgumentException.printSuggestions(mistake, shell.err())
                 || command.getParent() != null) {
             shell.err().printf("See '%s --help'.%n", command.getCommandSpec().qualifiedName());
         } else {
             command.usage(shell.err());
         }
         return command.getCommandSpec().exitCodeOnInvalidInput();
+    }
+
+    /** By edits. picocli compares pairs of letters, of which a short word with two swapped has none left. */
+    private static Optional<String> meantCommand(CommandLine.ParameterException mistake) {
+        return mistake instanceof CommandLine.UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()
+                ? unmatched.getUnmatched().stream()
+                        .findFirst()
+                        .flatMap(word -> SpellingSuggestion.of(
+                                word, mistake.getCommandLine().getSubcommands().keySet()))
+                : Optional.empty();
     }
 
     private static int onFailure(Shell shell, Exception failure) throws Exception {
