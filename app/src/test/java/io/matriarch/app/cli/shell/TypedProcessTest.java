@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real shells on a real terminal start a probe in the ways that people and scripts do. */
 final class TypedProcessTest {
@@ -33,6 +36,31 @@ final class TypedProcessTest {
         assertThat(isTyped("sudo -n ./probe")).isTrue();
         assertThat(isTyped("./script sudo -n")).isFalse();
         assertThat(isTyped("sudo -n ./script")).isFalse();
+    }
+
+    @Test
+    void underTimeoutTheTimeoutProcessIsJudged() throws Exception {
+        assertThat(isTyped("timeout 60 ./probe")).isTrue();
+        assertThat(isTyped("./script timeout 60")).isFalse();
+        assertThat(isTyped("./script timeout --foreground 60")).isFalse();
+        assertThat(isTyped("timeout 60 ./script")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"su -s /bin/sh nobody", "runuser -s /bin/bash nobody"})
+    void underSuTheSuProcessIsJudged(String su) throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "su needs a password");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        executable("script-with-su", su + " -c ./probe; :");
+
+        assertThat(isTyped(su + " -c ./probe")).isTrue();
+        assertThat(isTyped(su + " -c \"./probe; :\"")).isTrue();
+        assertThat(isTyped(su + " -c \"timeout 60 ./probe\"")).isTrue();
+        assertThat(isTyped("./script-with-su")).isFalse();
+        assertThat(isTyped(su + " -c ./script")).isFalse();
+        assertThat(isTyped(su + " -c \"sh script\"")).isFalse();
+        // There timeout leaves the foreground group, and a question would stop the command.
+        assertThat(isTyped(su + " --session-command \"timeout 60 ./probe; :\"")).isFalse();
     }
 
     private boolean isTyped(String line) throws Exception {
@@ -63,6 +91,6 @@ final class TypedProcessTest {
 
     private void executable(String name, String commands) throws IOException {
         var file = Files.writeString(directory.resolve(name), "#!/bin/sh\n" + commands + "\n");
-        assertThat(file.toFile().setExecutable(true)).isTrue();
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 }
