@@ -42,7 +42,8 @@ public record LiveInputs(
         Optional<SiteStatus> site,
         Optional<SortedMap<InstanceId, ClientsReport>> clients,
         Optional<SortedMap<InstanceId, HostAge>> ages,
-        Optional<SortedMap<InstanceId, List<Condition>>> reported) {
+        Optional<SortedMap<InstanceId, List<Condition>>> reported,
+        Optional<Absences> absences) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
@@ -90,7 +91,8 @@ public record LiveInputs(
                 SiteStatus.of(DecisionContext.preview(state, observations, now), ClusterDecider.RULES),
                 Optional.of(clients),
                 Optional.of(ages),
-                Optional.of(reported));
+                Optional.of(reported),
+                Absences.of(DecisionContext.preview(state, observations, now)));
     }
 
     private static Stream<String> faults(AgentReport report) {

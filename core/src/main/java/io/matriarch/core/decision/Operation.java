@@ -40,6 +40,14 @@ public interface Operation {
         return !now.isBefore(progress().deadline());
     }
 
+    /**
+     * Why it cannot go on until a host returns or an operator acts; a command then stops waiting for it. A host that is lost during
+     * the operation counts only if no deadline will end the wait.
+     */
+    default Optional<String> blockedBy() {
+        return Optional.empty();
+    }
+
     /** What {@code abort} does now. It loses no commit, and does not assume that an unreachable host is off. */
     Optional<Ending> abort();
 

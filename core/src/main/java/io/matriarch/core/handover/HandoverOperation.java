@@ -90,6 +90,13 @@ public record HandoverOperation(DecisionContext context, Handover handover) impl
     }
 
     @Override
+    public Optional<String> blockedBy() {
+        return context.hasLasted(handover.since(), HandoverRecovery.TIMEOUT)
+                ? recovery().withoutPrimary().map(_ -> "the primary is unreachable or stopped")
+                : Optional.empty();
+    }
+
+    @Override
     public Optional<Ending> abort() {
         var step = handover.step();
         if (stage() == Admission.Stage.ADOPTION_CLEANUP) {

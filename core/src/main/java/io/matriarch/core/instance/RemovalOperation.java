@@ -10,6 +10,7 @@ import io.matriarch.core.decision.Requested;
 import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
+import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.state.Removal;
@@ -52,11 +53,7 @@ public record RemovalOperation(DecisionContext context, Removal removal) impleme
         var unreachable = context.members(id -> !context.observed().node(id).isAttached());
         var waitsFor = "every agent to stop PostgreSQL" + (removal.deleteData() ? " and delete its data" : "");
         var failures = context.state().instances().keySet().stream()
-                .flatMap(member -> context
-                        .observed()
-                        .node(member)
-                        .report()
-                        .flatMap(report -> report.outcomeOf(id()))
+                .flatMap(member -> outcome(member)
                         .flatMap(AgentReport.Outcome::failure)
                         .map(why -> "; the deletion failed on %s: %s".formatted(member, why))
                         .stream())
@@ -67,6 +64,22 @@ public record RemovalOperation(DecisionContext context, Removal removal) impleme
                 waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)) + failures,
                 removal.startedAt().plus(EXPECTED),
                 Progress.OVERDUE);
+    }
+
+    /** Only once every other host has deleted its data. */
+    @Override
+    public Optional<String> blockedBy() {
+        var left = context.members(
+                id -> outcome(id).filter(done -> done.failure().isEmpty()).isEmpty());
+        return removal.deleteData()
+                        && !left.isEmpty()
+                        && left.stream().allMatch(id -> outcome(id).isPresent() || context.isLost(id))
+                ? Optional.of("the data of %s cannot be deleted".formatted(MemberNames.names(left)))
+                : Optional.empty();
+    }
+
+    private Optional<AgentReport.Outcome> outcome(InstanceId member) {
+        return context.observed().node(member).report().flatMap(report -> report.outcomeOf(id()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.matriarch.core.instance;
 
 import io.matriarch.core.backup.RestoreProgress;
+import io.matriarch.core.decision.Absence;
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
@@ -95,6 +96,19 @@ public record TaskOperation(DecisionContext context, InstanceId instance, Instan
                         waitsFor(),
                         task.startedAt().plus(limit),
                         Progress.OVERDUE));
+    }
+
+    @Override
+    public Optional<String> blockedBy() {
+        if (context.state().isLedBy(instance)) {
+            return Absence.ofPrimary(context);
+        }
+        return context.state()
+                .instance(instance)
+                .filter(member -> !task.kind().removes()
+                        && Absence.isLost(context, instance)
+                        && Absence.precedes(context, member, task.startedAt()))
+                .map(_ -> instance + " is unreachable");
     }
 
     private String waitsFor() {

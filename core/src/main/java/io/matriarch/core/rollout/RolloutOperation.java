@@ -1,5 +1,6 @@
 package io.matriarch.core.rollout;
 
+import io.matriarch.core.decision.Absence;
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
@@ -81,6 +82,11 @@ public record RolloutOperation(DecisionContext context, Rollout rollout) impleme
                 waitsFor + (unreachable.isEmpty() ? "" : "; unreachable: " + MemberNames.names(unreachable)),
                 context.deadline(rollout.lastStepAt(), RolloutProgress.STEP_TIMEOUT),
                 "it is aborted");
+    }
+
+    @Override
+    public Optional<String> blockedBy() {
+        return Absence.ofPrimary(context).or(() -> RolloutProgress.blockedRestart(context, rollout));
     }
 
     @Override

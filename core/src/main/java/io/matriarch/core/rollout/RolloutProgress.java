@@ -1,5 +1,6 @@
 package io.matriarch.core.rollout;
 
+import io.matriarch.core.decision.Absence;
 import io.matriarch.core.decision.CommandDecider;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
@@ -10,6 +11,7 @@ import io.matriarch.core.observation.StandbyCondition;
 import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.observation.Versions;
 import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.text.MemberNames;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.RolloutEvents.RolloutCompleted;
@@ -31,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -212,7 +215,7 @@ public final class RolloutProgress {
     }
 
     private List<ClusterEvent> restartStandby(InstanceId id) {
-        if (!isEnoughWithout(id)) {
+        if (!isEnoughWithout(state, id, other -> Streaming.isConfirmed(state, observed, other))) {
             return await("too few other standbys are streaming to restart %s".formatted(id));
         }
         return awaitsAdmissionBeside(id) ? List.of() : restart(id);
@@ -227,18 +230,37 @@ public final class RolloutProgress {
      * Enough standbys have to stream for a failover, and in quorum mode for commits. The only standby is restarted all
      * the same.
      */
-    private boolean isEnoughWithout(InstanceId id) {
-        var others = instances()
+    private static boolean isEnoughWithout(ClusterState state, InstanceId id, Predicate<InstanceId> streams) {
+        var others = state.instances().values().stream()
                 .filter(other -> StandbyCondition.delay(state, other).isEmpty()
                         && !other.spec().patroni().nostream())
                 .map(InstanceState::id)
                 .filter(other -> !other.equals(id) && !state.isLedBy(other))
                 .toList();
-        var streaming = others.stream()
-                .filter(other -> Streaming.isConfirmed(state, observed, other))
-                .count();
+        var streaming = others.stream().filter(streams).count();
         var needed = state.isQuorum() ? Math.max(1, state.standbys().acknowledgements()) : 1;
         return streaming >= Math.min(needed, others.size());
+    }
+
+    /** Names a pending restart that cannot take place without members that were absent before the rollout began. */
+    static Optional<String> blockedRestart(DecisionContext context, Rollout rollout) {
+        var state = context.state();
+        var absent = context.members(
+                id -> Absence.precedes(context, state.instance(id).orElseThrow(), rollout.startedAt()));
+        return context
+                .members(id -> !state.isLedBy(id)
+                        && context.observed()
+                                .node(id)
+                                .currentReport()
+                                .flatMap(report -> report.postgres().parameters())
+                                .filter(ParameterReport::awaitsRestart)
+                                .isPresent()
+                        && !isEnoughWithout(state, id, other -> !absent.contains(other)))
+                .stream()
+                .findFirst()
+                .filter(_ -> !absent.isEmpty())
+                .map(id -> "%s needs a restart, and without %s too few other standbys are streaming"
+                        .formatted(id, MemberNames.names(absent)));
     }
 
     /**

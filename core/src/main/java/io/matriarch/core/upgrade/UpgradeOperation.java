@@ -1,5 +1,6 @@
 package io.matriarch.core.upgrade;
 
+import io.matriarch.core.decision.Absence;
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.DecisionContext;
@@ -134,6 +135,12 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
                         ? lasting("a member to be cloned from " + leader, EXPECTED_ONLINE)
                         : lasting(MemberNames.names(unfinished()) + " to clean up", EXPECTED_OFFLINE);
         };
+    }
+
+    /** The earlier phases go on without a lost primary, or end by themselves. */
+    @Override
+    public Optional<String> blockedBy() {
+        return stage() == Admission.Stage.AFTER_UPGRADE ? Absence.ofPrimary(context) : Optional.empty();
     }
 
     private Progress ending(String waitsFor, Duration limit, String then) {

@@ -79,7 +79,7 @@ public final class OperationResource {
             if (!running.isEmpty()) {
                 done = done.thenCompose(_ -> logs.ask(cluster, IncidentLog::requests))
                         .thenAccept(requests -> running.forEach(
-                                status -> all.add(OperationsBody.Running.of(cluster, status, requests, now))));
+                                status -> all.add(OperationsBody.Running.of(view, status, requests, now))));
             }
         }
         return done.thenApply(_ -> Responses.json(200, new OperationsBody(all)));

@@ -1,6 +1,9 @@
 package io.matriarch.orchestrator.wire;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.cluster.LiveInputs;
+import io.matriarch.core.decision.Absence;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.member.InstanceState;
@@ -24,6 +27,7 @@ import java.util.stream.Stream;
  * @param operations operations in progress
  * @param rows observed state of the instances; can change without an event
  * @param contents result of applying the declared roles, databases, privileges and access rules
+ * @param absent the instances that a command does not wait for
  */
 @Schema("Cluster")
 public record ClusterBody(
@@ -39,11 +43,13 @@ public record ClusterBody(
         Optional<StandstillBody> standstill,
         List<OperationBody> operations,
         List<RowBody> rows,
-        ContentsBody contents) {
+        ContentsBody contents,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AbsentBody> absent) {
 
     public ClusterBody {
         operations = List.copyOf(operations);
         rows = List.copyOf(rows);
+        absent = List.copyOf(absent);
     }
 
     public static ClusterBody of(ClusterView view) {
@@ -72,7 +78,11 @@ public record ClusterBody(
                                         .map(live -> live.conditionsOf(row.instance()))
                                         .orElse(List.of())))
                         .toList(),
-                ContentsBody.of(view));
+                ContentsBody.of(view),
+                view.live().flatMap(LiveInputs::absences).stream()
+                        .flatMap(absences -> absences.members().entrySet().stream())
+                        .map(member -> new AbsentBody(member.getKey().value(), EnumNames.kebab(member.getValue())))
+                        .toList());
     }
 
     private static List<OperationBody> operations(ClusterState state) {
@@ -93,6 +103,22 @@ public record ClusterBody(
 
     private static Stream<OperationBody> tasks(InstanceState instance) {
         return instance.task().stream().map(task -> OperationBody.of(instance.id(), task));
+    }
+
+    /**
+     * An instance that stays away until its host returns.
+     *
+     * @param reason {@code lost}: unreachable for the lease's TTL, or as primary for {@code pg_rto}; {@code unbuilt}: lost before it
+     *     has joined; {@code drained}: kept stopped by {@code host drain} or {@code host maintain}
+     */
+    @Schema("AbsentInstance")
+    public record AbsentBody(
+            @Is(InstanceId.class) String instance,
+            @OneOf(constantsOf = Absence.class) String reason) {
+
+        public boolean is(Absence absence) {
+            return reason.equals(EnumNames.kebab(absence));
+        }
     }
 
     /** Why failover is blocked, as a stable code and a sentence. */

@@ -62,6 +62,27 @@ public record HostsBody(
             Optional<String> obstacle,
             Optional<String> failure) {
 
+        /** This host for an operation that no longer works on it. */
+        public Entry endedBy(String why) {
+            return new Entry(
+                    host,
+                    cluster,
+                    instance,
+                    leader,
+                    zone,
+                    etcd,
+                    etcdHosts,
+                    differs,
+                    operation,
+                    kind,
+                    phase,
+                    since,
+                    false,
+                    successor,
+                    obstacle,
+                    Optional.of(why));
+        }
+
         public static Entry of(FleetHost host, List<EtcdHosts> etcds) {
             var voters = etcds.stream()
                     .filter(etcd -> etcd.isOn(host.address()))

@@ -1,6 +1,8 @@
 package io.matriarch.orchestrator.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.decision.OperationStatus;
 import io.matriarch.orchestrator.explain.OperationRequests;
 import io.matriarch.orchestrator.request.AbortRequest;
@@ -25,6 +27,7 @@ public record OperationsBody(List<Running> operations) {
      * @param since when the phase began
      * @param ageSeconds since its request, or else since the phase began
      * @param requestedBy the caller; absent if Matriarch started it
+     * @param blockedBy why it cannot go on until a host returns or an operator acts
      * @param atDeadline what happens then
      * @param exits each would be accepted now
      */
@@ -40,6 +43,7 @@ public record OperationsBody(List<Running> operations) {
             long ageSeconds,
             Optional<String> requestedBy,
             String waitsFor,
+            Optional<String> blockedBy,
             Instant deadline,
             String atDeadline,
             boolean overdue,
@@ -47,7 +51,7 @@ public record OperationsBody(List<Running> operations) {
 
         /** Its age counts from its request, or else from the start of its phase. */
         public static Running of(
-                ClusterName cluster,
+                ClusterView view,
                 OperationStatus status,
                 Map<OperationId, OperationRequests.Request> requests,
                 Instant now) {
@@ -64,7 +68,7 @@ public record OperationsBody(List<Running> operations) {
                                     : Optional.empty()))
                     .toList();
             return new Running(
-                    cluster.value(),
+                    view.state().name().value(),
                     status.id().value(),
                     status.kind(),
                     status.title(),
@@ -73,6 +77,9 @@ public record OperationsBody(List<Running> operations) {
                     Math.max(0, age.toSeconds()),
                     request.map(known -> known.by().caller()),
                     progress.waitsFor(),
+                    view.live()
+                            .flatMap(LiveInputs::absences)
+                            .map(absences -> absences.blocked().get(status.id().value())),
                     progress.deadline(),
                     progress.atDeadline(),
                     status.overdue(),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.matriarch.core.cluster.ClusterView;
+import io.matriarch.core.cluster.LiveInputs;
 import io.matriarch.core.cluster.PlannedDecision;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.DecisionContext;
@@ -40,9 +41,11 @@ import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.upgrade.UpgradeConsent;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -191,6 +194,22 @@ class ClusterMessageSerializerTest {
         serialization.verifySerialization(BackupCatalog.unknown("timed out"), true);
         serialization.verifySerialization(new DriftReport(List.of("role app"), Optional.of("no answer")), true);
         serialization.verifySerialization(new ClusterView(aCluster().state(), 7, List.of()), true);
+    }
+
+    @Test
+    void carriesWhatACommandNeedNotWaitFor() {
+        var scene = aCluster()
+                .hostVanishes(3)
+                .after(Duration.ofSeconds(20))
+                .commanded(new ClusterCommand.Restart(instance(3)));
+        var live = LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty());
+        assertThat(live.absences().orElseThrow().blocked()).isNotEmpty();
+
+        kit.serializationTestKit()
+                .verifySerialization(
+                        new ClusterView(
+                                scene.state(), 7, List.of(), new TreeMap<>(), new TreeMap<>(), Optional.of(live)),
+                        true);
     }
 
     @Test

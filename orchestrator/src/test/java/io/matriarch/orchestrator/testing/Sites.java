@@ -99,6 +99,7 @@ public final class Sites {
                 Optional.of(status),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

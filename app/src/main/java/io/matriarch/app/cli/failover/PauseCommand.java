@@ -6,6 +6,7 @@ import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationFollower;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.decision.Absence;
 import io.matriarch.orchestrator.request.PauseRequest;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.ClusterBody;
@@ -55,7 +56,8 @@ public final class PauseCommand extends PlannedCommand {
     private int awaitAgents(ServerClient server) {
         var deadline = shell().deadline(CONFIRMATION);
         while (true) {
-            var missing = server.get(Paths.cluster(cluster), ClusterBody.class).rows().stream()
+            var body = server.get(Paths.cluster(cluster), ClusterBody.class);
+            var missing = body.rows().stream()
                     .filter(row -> row.conditions().stream()
                             .noneMatch(one -> one.code().equals(Condition.Code.HANDS_OFF.word())))
                     .map(RowBody::instance)
@@ -64,10 +66,18 @@ public final class PauseCommand extends PlannedCommand {
                 forText().say("all agents have confirmed");
                 return ExitCode.DONE;
             }
-            if (shell().isPast(deadline)) {
+            var areLost = body.absent().stream()
+                    .filter(member -> !member.is(Absence.DRAINED))
+                    .map(ClusterBody.AbsentBody::instance)
+                    .toList()
+                    .containsAll(missing);
+            if (areLost || shell().isPast(deadline)) {
+                var why = areLost
+                        ? "are unreachable"
+                        : "have not confirmed within %d s".formatted(CONFIRMATION.toSeconds());
                 shell().warn(
-                                "matriarch: the cluster is paused, but the agents of %s have not confirmed within %d s and may still start PostgreSQL; see matriarch list"
-                                        .formatted(String.join(", ", missing), CONFIRMATION.toSeconds()));
+                                "matriarch: the cluster is paused, but the agents of %s %s and may still start PostgreSQL; see matriarch list"
+                                        .formatted(String.join(", ", missing), why));
                 return ExitCode.FAILED;
             }
             shell().rest(POLL);

@@ -2,14 +2,15 @@ package io.matriarch.app.cli.host;
 
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
+import io.matriarch.app.cli.operation.Standing;
 import io.matriarch.app.cli.shell.CliFailure;
+import io.matriarch.app.cli.shell.Durations;
 import io.matriarch.app.cli.shell.ExitCode;
+import io.matriarch.app.cli.shell.InterruptMessage;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.core.host.MaintenanceWaves;
 import io.matriarch.orchestrator.wire.HostsBody;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import picocli.CommandLine.Option;
 
@@ -21,10 +22,19 @@ abstract class HostChangeCommand extends PlannedCommand {
     /** The orchestrator may run on a host that is rebooted. */
     private static final Duration WITHOUT_SERVER = Duration.ofMinutes(15);
 
+    private static final String CONTINUES = "the work continues on the server, see matriarch host list";
+
     @Option(
             names = "--no-wait",
             description = "Return once the work is queued; `matriarch host list` shows its progress.")
     private boolean noWait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = Durations.class,
+            description = "Maximum time to wait, e.g. 30m (default: 48h). The operation continues on the server.")
+    private Duration timeout = Duration.ofDays(2);
 
     HostChangeCommand(Shell shell) {
         super(shell);
@@ -49,14 +59,13 @@ abstract class HostChangeCommand extends PlannedCommand {
             });
             return ExitCode.DONE;
         }
-        var ended = follow(server, begun);
-        format().show(shell(), ended, () -> {});
-        var failure = ended.hosts().stream()
-                .filter(host -> host.failure().isPresent())
-                .min(Comparator.comparing(host -> host.failure().orElseThrow().startsWith(MaintenanceWaves.NOT_BEGUN)));
-        if (failure.isPresent()) {
-            throw CliFailure.failed("%s: %s"
-                    .formatted(failure.get().host(), failure.get().failure().orElseThrow()));
+        var operation = begun.operation().get();
+        var seen = InterruptMessage.during(shell(), CONTINUES, () -> follow(server, begun));
+        format().show(shell(), new HostsBody(begun.operation(), seen.hosts(), begun.warnings()), () -> {});
+        if (seen.failure().isPresent() || seen.busy() > 0) {
+            throw CliFailure.failed(seen.failure().orElseGet(() -> Standing.timedOut(operation, timeout))
+                    + (seen.busy() > 0 ? "; " + CONTINUES : "")
+                    + seen.standing());
         }
         say("completed");
         return ExitCode.DONE;
@@ -67,34 +76,31 @@ abstract class HostChangeCommand extends PlannedCommand {
         forText().say(line);
     }
 
-    private HostsBody follow(ServerClient server, HostsBody begun) {
+    /** Returns once the outcome is known, or at the timeout. */
+    private HostsProgress follow(ServerClient server, HostsBody begun) {
         var said = new HashMap<String, String>();
-        begun.hosts().forEach(host -> said.put(host.instance(), ""));
-        for (var hosts = begun.hosts(); ; ) {
-            var done = begun.hosts().size()
-                    - hosts.stream().filter(HostsBody.Entry::busy).count();
-            for (var host : hosts) {
+        var all = begun.hosts().size();
+        var giveUpAt = shell().deadline(timeout);
+        for (var seen = new HostsProgress(begun.hosts()); ; ) {
+            for (var host : seen.hosts()) {
                 var state = HostCommand.stateOf(host)
                         + host.failure()
                                 .or(host::obstacle)
                                 .map(": %s"::formatted)
                                 .orElse("");
                 if (!state.equals(said.put(host.instance(), state))) {
-                    say("[%d/%d] %s (%s) %s".formatted(done, said.size(), host.host(), host.instance(), state));
+                    say("[%d/%d] %s (%s) %s".formatted(all - seen.busy(), all, host.host(), host.instance(), state));
                 }
             }
-            if (done == said.size()) {
-                return new HostsBody(begun.operation(), hosts, begun.warnings());
+            if (seen.isDecided() || shell().isPast(giveUpAt)) {
+                return seen;
             }
             shell().rest(POLL);
-            hosts = new ServerRetry(shell())
-                            .askUntil(
-                                    shell().deadline(WITHOUT_SERVER),
-                                    () -> server.get(HostCommand.HOSTS, HostsBody.class))
-                            .hosts()
-                            .stream()
-                            .filter(host -> host.operation().equals(begun.operation()))
-                            .toList();
+            seen = seen.seeing(new ServerRetry(shell())
+                    .askUntil(
+                            Math.min(giveUpAt, shell().deadline(WITHOUT_SERVER)),
+                            () -> server.get(HostCommand.HOSTS, HostsBody.class))
+                    .hosts());
         }
     }
 }

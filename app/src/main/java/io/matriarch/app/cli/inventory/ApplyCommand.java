@@ -12,7 +12,6 @@ import io.matriarch.app.cli.shell.InterruptMessage;
 import io.matriarch.app.cli.shell.PlanText;
 import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.request.ApplyRequest;
-import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.protocol.id.ClusterName;
 import java.nio.file.Path;
@@ -137,12 +136,16 @@ public final class ApplyCommand extends PlannedCommand {
     private void await(ServerClient server, ApplyRequest request, ApplyBody plan) {
         var rows = InterruptMessage.during(
                 shell(), "the operation continues on the server; check its progress with matriarch list", () -> {
-                    plan.clusters()
-                            .forEach(cluster -> cluster.answer()
-                                    .filter(answer -> answer.operation().isPresent())
-                                    .ifPresent(
-                                            answer -> follow(server, plan, new ClusterName(cluster.name()), answer)));
-                    var built = new BuildProgress(server, shell()).await(plan, timeout);
+                    var giveUpAt = shell().deadline(timeout);
+                    var progress = new BuildProgress(server, shell());
+                    try {
+                        followOperations(server, plan, giveUpAt);
+                    } catch (CliFailure failure) {
+                        throw failure.exitCode() == ExitCode.FAILED
+                                ? CliFailure.failed(failure.sentence() + progress.standing(plan))
+                                : failure;
+                    }
+                    var built = progress.await(plan, timeout, giveUpAt);
                     awaitRepairs(server, request.asDryRun(), plan);
                     return built;
                 });
@@ -154,12 +157,12 @@ public final class ApplyCommand extends PlannedCommand {
         InstanceTable.lines(rows).forEach(shell()::say);
     }
 
-    private void follow(ServerClient server, ApplyBody plan, ClusterName cluster, AnswerBody answer) {
-        var follower = new OperationFollower(server, shell());
-        if (BuildProgress.isLarge(plan)) {
-            follower.followAtOnce(cluster, answer, timeout);
-        } else {
-            follower.follow(cluster, answer, timeout);
+    private void followOperations(ServerClient server, ApplyBody plan, long giveUpAt) {
+        for (var cluster : plan.clusters()) {
+            cluster.answer()
+                    .filter(answer -> answer.operation().isPresent())
+                    .ifPresent(answer -> new OperationFollower(server, shell())
+                            .followUntil(new ClusterName(cluster.name()), answer, timeout, giveUpAt));
         }
     }
 

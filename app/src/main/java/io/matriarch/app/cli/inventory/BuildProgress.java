@@ -10,6 +10,7 @@ import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.orchestrator.wire.ClusterBody;
+import io.matriarch.orchestrator.wire.ClusterBody.AbsentBody;
 import io.matriarch.orchestrator.wire.ContentsBody.ShortfallBody;
 import io.matriarch.orchestrator.wire.RowBody;
 import io.matriarch.protocol.id.ClusterName;
@@ -20,11 +21,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Waits until all instances are healthy. Prints a line whenever an instance advances, or one count for a large
+ * Waits until all instances are healthy or absent. Prints a line whenever an instance advances, or one count for a large
  * inventory.
  */
 final class BuildProgress {
@@ -38,8 +40,6 @@ final class BuildProgress {
 
     /** An unchanged count is repeated after this. */
     private static final Duration SAME_COUNT = Duration.ofSeconds(15);
-
-    private static final int MOST_NAMED = 30;
 
     /** A clone reports progress continuously; not every report is printed. */
     private static final Duration SAME_STATE = Duration.ofSeconds(2);
@@ -65,12 +65,12 @@ final class BuildProgress {
     }
 
     /**
-     * Returns once every instance that {@code plan} declares is healthy and has the declared roles and databases.
+     * Returns once every instance that {@code plan} declares is healthy or absent, and the declared roles and databases exist.
      *
-     * @throws CliFailure after {@code timeout}, or if something cannot be created; the server continues regardless
+     * @throws CliFailure at {@code giveUpAt}, the end of {@code timeout}, or once it is known that something cannot be created; the
+     *     server continues regardless
      */
-    List<RowBody> await(ApplyBody plan, Duration timeout) {
-        var giveUpAt = shell.deadline(timeout);
+    List<RowBody> await(ApplyBody plan, Duration timeout, long giveUpAt) {
         var triesUntil = Long.MAX_VALUE;
         var synchronousBy = Long.MAX_VALUE;
         while (true) {
@@ -99,21 +99,27 @@ final class BuildProgress {
                         .forEach(instance -> shell.say(
                                 "note: %s stays stopped as the fallback until the major upgrade is confirmed or rolled back"
                                         .formatted(instance)));
+                if (!seen.absent().isEmpty()) {
+                    seen.notAwaited().forEach(what -> shell.warn("matriarch: warning: " + what));
+                    shell.say("in place: " + seen.inPlace());
+                }
                 return seen.rows();
             }
             if (!seen.isTried()) {
                 triesUntil = Long.MAX_VALUE;
+            } else if (!seen.obstacles().isEmpty()) {
+                throw CliFailure.failed("%s; the server continues when that has changed, see matriarch risk%s"
+                        .formatted(String.join(", ", seen.obstacles()), seen.standing()));
             } else if (triesUntil == Long.MAX_VALUE) {
                 triesUntil = shell.deadline(SECOND_TRY);
             } else if (shell.isPast(triesUntil)) {
-                throw CliFailure.failed(
-                        "some declared objects could not be applied; the server retries periodically:\n  "
-                                + String.join("\n  ", seen.failures()));
+                throw CliFailure.failed("some declared objects could not be applied; the server retries periodically"
+                        + seen.standing());
             }
             if (shell.isPast(giveUpAt)) {
                 throw CliFailure.failed(
-                        "timed out after %s; the operation continues on the server, see matriarch list. Still waiting for: %s"
-                                .formatted(Amounts.seconds(timeout), abridged(seen.unhealthy())));
+                        "timed out after %s; the operation continues on the server, see matriarch list%s"
+                                .formatted(Amounts.seconds(timeout), seen.standing()));
             }
             shell.rest(isLarge(plan) ? POLL_MANY : POLL);
         }
@@ -134,11 +140,14 @@ final class BuildProgress {
         return plan.clusters().size() > FEW_CLUSTERS;
     }
 
-    private static String abridged(List<String> all) {
-        var more = all.size() - MOST_NAMED;
-        return more > 0
-                ? "%s and %d more".formatted(String.join(", ", all.subList(0, MOST_NAMED)), more)
-                : String.join(", ", all);
+    /** For an apply whose operation has failed. Nothing if the server does not tell. */
+    String standing(ApplyBody plan) {
+        try {
+            return "\nof the whole inventory:"
+                    + look(plan, shell.deadline(Duration.ZERO)).standing();
+        } catch (CliFailure unknown) {
+            return "";
+        }
     }
 
     /** Waits only for the declared instances. */
@@ -148,6 +157,8 @@ final class BuildProgress {
         var shortfalls = new ArrayList<ShortfallBody>();
         var declared = new HashSet<String>();
         var fallbacks = new TreeSet<String>();
+        var absent = new ArrayList<AbsentBody>();
+        var withoutPrimary = new TreeSet<String>();
         var listed = new HashMap<String, ClusterBody>();
         if (isLarge(plan)) {
             for (var body : listAll(giveUpAt)) {
@@ -160,13 +171,18 @@ final class BuildProgress {
             declared.addAll(cluster.instances());
             rows.addAll(body.rows());
             fallbacks.addAll(fallbacks(body));
+            absent.addAll(body.absent());
+            if (body.absent().stream().anyMatch(member -> body.leader().equals(Optional.of(member.instance())))) {
+                withoutPrimary.add(body.name());
+            }
             pending.addAll(body.contents().pending());
             shortfalls.addAll(body.contents().shortfalls());
         }
         rows.removeIf(row -> !declared.contains(row.instance()));
         pending.retainAll(declared);
         shortfalls.removeIf(lack -> !declared.contains(lack.instance()));
-        return new BuildStatus(declared.size(), rows, pending, shortfalls, fallbacks);
+        absent.removeIf(member -> !declared.contains(member.instance()));
+        return new BuildStatus(declared.size(), rows, pending, shortfalls, fallbacks, absent, withoutPrimary);
     }
 
     /** Read once for each upgrade, because the server replays the journal for it. */
@@ -205,8 +221,8 @@ final class BuildProgress {
 
     private void tellCount(BuildStatus seen) {
         var now = shell.ticker().nanos();
-        var waiting = seen.unhealthy();
-        var count = "%d of %d instances are ready".formatted(seen.declared() - waiting.size(), seen.declared());
+        var waiting = seen.awaited();
+        var count = "%d of %d instances are ready".formatted(seen.ready(), seen.declared());
         if (count.equals(lastCount) && now - lastCountAt < SAME_COUNT.toNanos()) {
             return;
         }

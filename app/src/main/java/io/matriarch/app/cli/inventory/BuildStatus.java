@@ -1,8 +1,12 @@
 package io.matriarch.app.cli.inventory;
 
+import io.matriarch.app.cli.operation.Standing;
+import io.matriarch.core.decision.Absence;
+import io.matriarch.orchestrator.wire.ClusterBody.AbsentBody;
 import io.matriarch.orchestrator.wire.ContentsBody.ShortfallBody;
 import io.matriarch.orchestrator.wire.RowBody;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,22 +18,44 @@ import java.util.stream.Stream;
  * @param pending instances whose roles and databases have not been applied yet
  * @param shortfalls what could not be created
  * @param fallbacks the instances that an unconfirmed major upgrade keeps stopped
+ * @param absent the declared instances that stay away until their hosts return
+ * @param withoutPrimary the clusters whose primary is absent, so that nothing can be applied to them
  */
 record BuildStatus(
-        int declared, List<RowBody> rows, List<String> pending, List<ShortfallBody> shortfalls, Set<String> fallbacks) {
+        int declared,
+        List<RowBody> rows,
+        List<String> pending,
+        List<ShortfallBody> shortfalls,
+        Set<String> fallbacks,
+        List<AbsentBody> absent,
+        Set<String> withoutPrimary) {
 
-    /** Whether everything was attempted, and every server is healthy. */
+    private static final int MOST_NAMED = 30;
+
+    /** Whether everything was attempted, and no server is left to wait for. */
     boolean isTried() {
-        return rows.size() == declared && rows.stream().allMatch(this::isReady) && pending.isEmpty();
+        return rows.size() == declared && awaited().isEmpty();
     }
 
-    /** Whether all that remains needs software that its host lacks. */
+    /** Whether all that remains needs software that its host lacks, or is a standby that takes the declaration when it returns. */
     boolean isDone() {
-        return isTried() && failures().isEmpty();
+        return isTried() && failures().isEmpty() && obstacles().isEmpty();
     }
 
     private boolean isReady(RowBody row) {
         return row.isHealthy() || fallbacks.contains(row.instance());
+    }
+
+    long ready() {
+        return rows.stream()
+                .filter(row -> isReady(row) && !pending.contains(row.instance()))
+                .count();
+    }
+
+    private Optional<AbsentBody> absence(RowBody row) {
+        return absent.stream()
+                .filter(member -> member.instance().equals(row.instance()))
+                .findFirst();
     }
 
     List<String> failures() {
@@ -44,18 +70,73 @@ record BuildStatus(
         return shortfalls.map(ShortfallBody::sentence).distinct().toList();
     }
 
+    /** The absences that fail the apply. */
+    List<String> obstacles() {
+        return Stream.concat(
+                        withoutPrimary.stream().sorted().map("%s has no reachable primary"::formatted),
+                        absent.stream()
+                                .filter(member -> member.is(Absence.UNBUILT))
+                                .map(member -> member.instance() + " was lost before it was built"))
+                .toList();
+    }
+
+    /** A sentence for each absent instance. */
+    List<String> notAwaited() {
+        return rows.stream()
+                .flatMap(row -> absence(row).stream()
+                        .map(why -> "%s is %s, and takes the declaration when it returns"
+                                .formatted(row.instance(), why.is(Absence.DRAINED) ? "drained" : row.state())))
+                .toList();
+    }
+
     /** What is still being waited for. */
-    List<String> unhealthy() {
-        var servers = rows.stream()
-                .filter(row -> !isReady(row))
-                .map(row -> "%s is %s%s"
-                        .formatted(
-                                row.instance(),
-                                row.state(),
-                                row.note().map(" (%s)"::formatted).orElse("")));
+    List<String> awaited() {
+        return rows.stream()
+                .filter(row -> absence(row).isEmpty() && !withoutPrimary.contains(row.cluster()))
+                .filter(row -> !isReady(row) || pending.contains(row.instance()))
+                .map(row -> isReady(row)
+                        ? row.instance() + " has roles or databases pending"
+                        : "%s is %s%s"
+                                .formatted(
+                                        row.instance(),
+                                        row.state(),
+                                        row.note().map(" (%s)"::formatted).orElse("")))
+                .toList();
+    }
+
+    /** Empty if nothing is. Only a primary tells of roles and databases. */
+    String inPlace() {
+        var lacking = shortfalls.stream().map(ShortfallBody::instance).collect(Collectors.toSet());
+        var applied = rows.stream()
+                .filter(row -> row.role().equals("leader") && row.isHealthy())
+                .filter(row -> !pending.contains(row.instance()) && !lacking.contains(row.instance()))
+                .map(RowBody::cluster)
+                .toList();
         var healthy =
-                rows.stream().filter(RowBody::isHealthy).map(RowBody::instance).collect(Collectors.toSet());
-        var contents = pending.stream().filter(healthy::contains).map("%s has roles or databases pending"::formatted);
-        return Stream.concat(servers, contents).toList();
+                rows.stream().filter(RowBody::isHealthy).map(RowBody::instance).toList();
+        return Stream.of(
+                        applied.isEmpty() ? "" : "the roles, databases and access rules of " + abridged(applied),
+                        healthy.isEmpty() ? "" : "healthy instances: " + abridged(healthy))
+                .filter(words -> !words.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Indented lines on what is in place and what is left. */
+    String standing() {
+        var unapplied = withoutPrimary.stream().sorted().map("the whole declaration of %s"::formatted);
+        return Standing.line("in place", inPlace().isEmpty() ? "only the recorded declaration" : inPlace())
+                + Standing.line(
+                        "left",
+                        abridged(Stream.of(unapplied, awaited().stream(), notAwaited().stream())
+                                .flatMap(some -> some)
+                                .toList()))
+                + failures().stream().map(what -> Standing.line("failed", what)).collect(Collectors.joining());
+    }
+
+    private static String abridged(List<String> all) {
+        var more = all.size() - MOST_NAMED;
+        return more > 0
+                ? "%s and %d more".formatted(String.join(", ", all.subList(0, MOST_NAMED)), more)
+                : String.join(", ", all);
     }
 }

@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
             "  matriarch remove pg-test --dry-run",
             "  matriarch remove pg-test --delete-data --yes",
             "",
-            "Data directories are kept unless --delete-data is given, which waits until every host has deleted its data.",
-            "To stop waiting for a host that is permanently down, run remove again without --delete-data.",
+            "Data directories are kept unless --delete-data is given, which is complete once every host has deleted its data.",
+            "To complete it without a host that is permanently down, run remove again without --delete-data.",
             "pg_safeguard: true in the inventory refuses --delete-data, but not a removal that keeps the data.",
             "Typed at a terminal, the removal of a whole cluster asks for its name."
         })

@@ -3,12 +3,12 @@ package io.matriarch.app.cli.job;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
-import io.matriarch.app.cli.shell.CliFailure;
+import io.matriarch.app.cli.operation.OperationEnd;
+import io.matriarch.app.cli.operation.Standing;
 import io.matriarch.app.cli.shell.EventPrinter;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.EventsBody;
@@ -18,6 +18,7 @@ import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,12 +69,11 @@ final class JobFollower {
     int follow(Duration timeout) {
         begin();
         var retry = new ServerRetry(shell);
+        var standing = new Standing(server, cluster);
         var deadline = shell.deadline(timeout);
         for (var next = answer.sequence() + 1; !pending.isEmpty(); ) {
             if (shell.isPast(deadline)) {
-                throw CliFailure.failed(
-                        "operation %s did not finish within %s; it continues on the server, see matriarch operations %s"
-                                .formatted(operation, Amounts.seconds(timeout), cluster));
+                throw standing.unfinished(Standing.timedOut(operation, timeout), operation);
             }
             shell.rest(POLL);
             var path = Paths.events(cluster, next);
@@ -81,12 +81,7 @@ final class JobFollower {
             page.events().forEach(this::take);
             next = page.next();
             if (!pending.isEmpty()) {
-                retry
-                        .ask(() -> server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class))
-                        .operations()
-                        .stream()
-                        .filter(running -> running.id().equals(operation))
-                        .forEach(this::show);
+                retry.ask(() -> standing.running(operation)).ifPresent(this::show);
             }
         }
         return failures.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
@@ -109,8 +104,19 @@ final class JobFollower {
                                     ended.result().problem()));
                 }
             }
-            case null, default -> {
+            case null -> {
                 return;
+            }
+            default -> {
+                // The removal of the cluster, or the recovery of an outdated journal, ends it without an event of its
+                // own.
+                if (pending.isEmpty()
+                        || !(OperationEnd.of(new OperationId(operation), event).orElse(null)
+                                instanceof OperationEnd.Failed(var reason))) {
+                    return;
+                }
+                pending.clear();
+                failures.add(reason);
             }
         }
         events.add(node);

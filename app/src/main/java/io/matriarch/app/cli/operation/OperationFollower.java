@@ -9,7 +9,6 @@ import io.matriarch.app.cli.shell.EventPrinter;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.EventsBody;
@@ -32,6 +31,9 @@ public final class OperationFollower {
     /** On a small machine, following the events takes CPU from the switchover. Most of one is over after this pause. */
     private static final Duration FIRST_REST = Duration.ofMillis(700);
 
+    /** Between two questions whether the operation is blocked. */
+    private static final Duration LOOK = Duration.ofSeconds(2);
+
     private static final Duration PROGRESS = Duration.ofSeconds(5);
 
     private final ServerClient server;
@@ -41,6 +43,7 @@ public final class OperationFollower {
     private Predicate<OperationId> mayFail = _ -> false;
     private boolean showsProgress;
     private String lastProgress = "";
+    private long progressAt;
 
     public OperationFollower(ServerClient server, Shell shell) {
         this.server = server;
@@ -70,60 +73,64 @@ public final class OperationFollower {
         if (answer.operation().isPresent()) {
             shell.rest(FIRST_REST);
         }
-        return followAtOnce(cluster, answer, timeout);
+        return followUntil(cluster, answer, timeout, shell.deadline(timeout));
     }
 
-    /** As {@link #follow}, without the first pause: for one of many operations that run side by side. */
-    public int followAtOnce(ClusterName cluster, AnswerBody answer, Duration timeout) {
+    /** As {@link #follow}, without the first pause: for one of several waits that share {@code timeout}, which ends at {@code giveUpAt}. */
+    public int followUntil(ClusterName cluster, AnswerBody answer, Duration timeout, long giveUpAt) {
         if (answer.operation().isEmpty()) {
             return begin(answer);
         }
         begin(answer);
         var started = first(answer);
         var operation = new OperationId(answer.operation().get());
+        var standing = new Standing(server, cluster);
         var atOnce = answer.events().stream()
                 .flatMap(event -> endOf(operation, event).stream())
                 .findFirst();
         if (atOnce.isPresent()) {
-            return exitCode(atOnce.get());
+            return exitCode(atOnce.get(), standing);
         }
         var retry = new ServerRetry(shell);
-        var giveUpAt = shell.deadline(timeout);
         var next = answer.sequence() + 1;
-        var progressAt = shell.deadline(PROGRESS);
-        while (!shell.isPast(giveUpAt)) {
-            if (showsProgress && shell.isPast(progressAt)) {
-                tellProgress(
-                        retry.ask(() -> server.get(Paths.cluster(cluster) + "/operations", OperationsBody.class)),
-                        operation);
-                progressAt = shell.deadline(PROGRESS);
+        var lookAt = shell.deadline(LOOK);
+        progressAt = shell.deadline(PROGRESS);
+        while (true) {
+            var blockedBy = Optional.<String>empty();
+            if (shell.isPast(lookAt)) {
+                var running = retry.ask(() -> standing.running(operation.value()));
+                running.ifPresent(this::tellProgress);
+                blockedBy = running.flatMap(OperationsBody.Running::blockedBy);
+                lookAt = shell.deadline(LOOK);
             }
+            // After that look, so that an end in between counts.
             var path = Paths.events(cluster, next);
             var page = retry.ask(() -> server.get(path, EventsBody.class));
             for (var event : page.events()) {
                 tell(started, event);
                 var end = endOf(operation, event);
                 if (end.isPresent()) {
-                    return exitCode(end.get());
+                    return exitCode(end.get(), standing);
                 }
+            }
+            if (blockedBy.isPresent()) {
+                throw standing.unfinished(
+                        "operation %s is blocked: %s".formatted(operation, blockedBy.get()), operation.value());
+            }
+            if (shell.isPast(giveUpAt)) {
+                throw standing.unfinished(Standing.timedOut(operation.value(), timeout), operation.value());
             }
             next = page.next();
             shell.rest(POLL);
         }
-        throw CliFailure.failed(
-                "operation %s did not finish within %s; it continues on the server, see matriarch events %s"
-                        .formatted(operation, Amounts.seconds(timeout), cluster));
     }
 
-    private void tellProgress(OperationsBody running, OperationId operation) {
-        running.operations().stream()
-                .filter(one ->
-                        one.id().equals(operation.value()) && !one.waitsFor().equals(lastProgress))
-                .findFirst()
-                .ifPresent(one -> {
-                    lastProgress = one.waitsFor();
-                    shell.say("%13swaiting for %s".formatted("", lastProgress));
-                });
+    private void tellProgress(OperationsBody.Running running) {
+        if (showsProgress && shell.isPast(progressAt) && !running.waitsFor().equals(lastProgress)) {
+            lastProgress = running.waitsFor();
+            progressAt = shell.deadline(PROGRESS);
+            shell.say("%13swaiting for %s".formatted("", lastProgress));
+        }
     }
 
     /** {@code answer} with all events that have been printed. */
@@ -143,10 +150,10 @@ public final class OperationFollower {
                         .map(end -> mayFail.test(operation) ? OperationEnd.ofAbort(known) : end));
     }
 
-    private static int exitCode(OperationEnd end) {
+    private static int exitCode(OperationEnd end, Standing standing) {
         return switch (end) {
             case OperationEnd.Done done -> ExitCode.DONE;
-            case OperationEnd.Failed failed -> throw CliFailure.failed(failed.reason());
+            case OperationEnd.Failed failed -> throw CliFailure.failed(failed.reason() + standing.members());
         };
     }
 

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch operations",
             "  matriarch operations pg-test --output json",
             "",
-            "JSON output is {operations: [{cluster, id, kind, description, phase, since, ageSeconds, requestedBy, waitsFor, deadline, atDeadline, overdue, exits}]}."
+            "JSON output is {operations: [{cluster, id, kind, description, phase, since, ageSeconds, requestedBy, waitsFor, blockedBy, deadline, atDeadline, overdue, exits}]}."
         })
 public final class OperationsCommand extends ClientCommand {
 
@@ -64,6 +64,7 @@ public final class OperationsCommand extends ClientCommand {
                 Amounts.duration(Duration.ofSeconds(operation.ageSeconds()))
                         + operation.requestedBy().map(", requested by "::concat).orElse(""));
         line("waits for", operation.waitsFor());
+        operation.blockedBy().ifPresent(why -> line("blocked", why));
         line(
                 "deadline",
                 operation.deadline().truncatedTo(ChronoUnit.SECONDS)

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.OperationEnd;
+import io.matriarch.app.cli.operation.Standing;
 import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.EventPrinter;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
-import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.orchestrator.wire.EventsBody;
@@ -29,7 +29,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Prints the events of one operation from the journals of one or both clusters of a pair. */
@@ -98,16 +100,25 @@ final class SiteFollower {
                                 part.end.isEmpty() && (part.begun || failure().isEmpty()))
                 && events().noneMatch(enough)) {
             if (shell.isPast(deadline)) {
-                throw CliFailure.failed(
-                        "operation %s did not finish within %s; it continues on the server, see matriarch operations"
-                                .formatted(operation.orElseThrow(), Amounts.seconds(timeout)));
+                var id = operation.orElseThrow().value();
+                throw CliFailure.failed("%s; it continues on the server, see matriarch operations%s%s"
+                        .formatted(
+                                Standing.timedOut(id, timeout),
+                                Standing.line("failed", failure().orElse("")),
+                                atEachSite(site -> site.members() + site.left(id))));
             }
             shell.rest(POLL);
             poll(deadline);
         }
         failure().ifPresent(reason -> {
-            throw CliFailure.failed(reason);
+            throw CliFailure.failed(reason + atEachSite(Standing::members));
         });
+    }
+
+    private String atEachSite(Function<Standing, String> lines) {
+        return parts.stream()
+                .map(part -> lines.apply(new Standing(server, part.cluster)))
+                .collect(Collectors.joining());
     }
 
     Stream<ClusterEvent> events() {

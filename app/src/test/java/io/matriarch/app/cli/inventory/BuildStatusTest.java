@@ -3,6 +3,7 @@ package io.matriarch.app.cli.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.orchestrator.http.TestApi;
+import io.matriarch.orchestrator.wire.ClusterBody.AbsentBody;
 import io.matriarch.orchestrator.wire.RowBody;
 import java.util.List;
 import java.util.Set;
@@ -16,14 +17,23 @@ final class BuildStatusTest {
 
     @Test
     void doesNotWaitForTheStoppedFallback() {
-        assertThat(new BuildStatus(2, ROWS, List.of(), List.of(), Set.of("pg-test-2")).isDone())
+        assertThat(new BuildStatus(2, ROWS, List.of(), List.of(), Set.of("pg-test-2"), List.of(), Set.of()).isDone())
                 .isTrue();
     }
 
     @Test
     void waitsForAnyOtherStoppedInstance() {
-        var built = new BuildStatus(2, ROWS, List.of(), List.of(), Set.of("pg-test-3"));
+        var built = new BuildStatus(2, ROWS, List.of(), List.of(), Set.of("pg-test-3"), List.of(), Set.of());
         assertThat(built.isDone()).isFalse();
-        assertThat(built.unhealthy()).containsExactly("pg-test-2 is stopped");
+        assertThat(built.awaited()).containsExactly("pg-test-2 is stopped");
+    }
+
+    @Test
+    void failsWithoutWaitingForAnInstanceThatWasLostBeforeItJoined() {
+        var absent = List.of(new AbsentBody("pg-test-2", "unbuilt"));
+        var built = new BuildStatus(2, ROWS, List.of(), List.of(), Set.of(), absent, Set.of());
+        assertThat(built.isTried()).isTrue();
+        assertThat(built.isDone()).isFalse();
+        assertThat(built.obstacles()).containsExactly("pg-test-2 was lost before it was built");
     }
 }
