@@ -11,6 +11,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ public final class InspectionSocket {
      * @param directory the agent's, which only its user can enter
      */
     public static Closeable open(Path directory, Waiting waiting) {
-        var inspections = new Inspections(directory.resolve("config.json"), waiting);
+        var inspections = new Inspections(directory.resolve("config.json"), waiting, ZoneId.systemDefault());
         return Thread.ofVirtual()
                 .name("inspections")
                 .start(() -> listen(directory.resolve(Inspection.SOCKET), inspections))::interrupt;

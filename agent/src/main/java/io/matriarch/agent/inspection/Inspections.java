@@ -7,6 +7,7 @@ import io.matriarch.agent.activity.SessionSignal;
 import io.matriarch.agent.activity.StatementReader;
 import io.matriarch.agent.activity.TableReader;
 import io.matriarch.agent.directory.DataLocation;
+import io.matriarch.agent.logs.LogReader;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.system.Waiting;
@@ -22,6 +23,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers the {@link Inspection}s of one connection in turn. It reads the agent's configuration file anew for each. */
-record Inspections(Path configFile, Waiting waiting) {
+record Inspections(Path configFile, Waiting waiting, ZoneId hostZone) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Inspections.class);
     /** Bounds the memory and the connections to PostgreSQL that this process spends on them. */
@@ -77,6 +80,8 @@ record Inspections(Path configFile, Waiting waiting) {
             case Inspection.Proxies _ -> new ProxyReader(home.directory(), config, waiting).read();
             case Inspection.Statements _ -> StatementReader.read(server);
             case Inspection.Tables _ -> TableReader.read(server);
+            case Inspection.Logs(var query) ->
+                new LogReader(home.directory(), InstantSource.system(), waiting.ticker(), hostZone).read(query);
             case Inspection.End(var order) -> SessionSignal.send(server, order);
         };
     }

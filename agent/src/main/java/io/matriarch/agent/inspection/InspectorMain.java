@@ -9,6 +9,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.TimeZone;
 import java.util.concurrent.Semaphore;
@@ -25,11 +26,12 @@ public final class InspectorMain {
     /** @param arguments the agent's configuration file */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         CarrierThreads.provide();
+        var hostZone = ZoneId.systemDefault();
         // The JDBC driver sends this zone with every login, and PostgreSQL may not know the host's.
         TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
         var answers = new Semaphore(0);
         Thread.ofPlatform().daemon().start(() -> haltInSilence(answers));
-        new Inspections(Path.of(arguments[0]), new Waiting(Ticker.system(), Pause.real()))
+        new Inspections(Path.of(arguments[0]), new Waiting(Ticker.system(), Pause.real()), hostZone)
                 .serve(System.in, new FileOutputStream(FileDescriptor.out), answers::release);
     }
 

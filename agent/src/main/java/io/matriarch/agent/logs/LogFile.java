@@ -43,10 +43,13 @@ record LogFile(String name, String source) implements Comparable<LogFile> {
         var files = new TreeSet<LogFile>();
         ServerLog.collectorFiles(DataLocation.of(instance)).stream()
                 .filter(Files::isReadable)
-                .forEach(log -> files.add(new LogFile(
-                        (log.startsWith(instance) ? instance.relativize(log) : log).toString(), "postgres")));
+                .forEach(log -> files.add(ofPostgres(instance, log)));
         files.addAll(below(instance));
         return List.copyOf(files);
+    }
+
+    static LogFile ofPostgres(Path instance, Path log) {
+        return new LogFile((log.startsWith(instance) ? instance.relativize(log) : log).toString(), "postgres");
     }
 
     private static boolean isLog(Path path) {

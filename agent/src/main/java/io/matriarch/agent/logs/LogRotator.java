@@ -89,11 +89,7 @@ public final class LogRotator implements AutoCloseable {
         try (var from = FileChannel.open(log, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 var to = FileChannel.open(copy, StandardOpenOption.WRITE)) {
             var copied = copy(from, 0, to);
-            Files.move(
-                    copy,
-                    log.resolveSibling(log.getFileName() + ".1"),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            Files.move(copy, LogTail.rotated(log), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             copy(from, copied, to);
             from.truncate(0);
         } finally {

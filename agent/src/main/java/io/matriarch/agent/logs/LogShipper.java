@@ -190,9 +190,8 @@ public final class LogShipper implements AutoCloseable {
 
     private ZoneId zoneOf(LogFile log, AgentConfig config) {
         return Optional.ofNullable(config.settings().parameters().get("log_timezone"))
-                .filter(name -> log.source().equals("postgres")
-                        && ZoneId.getAvailableZoneIds().contains(name))
-                .map(ZoneId::of)
+                .filter(_ -> log.source().equals("postgres"))
+                .flatMap(LogTimes::region)
                 .orElse(hostZone);
     }
 

@@ -22,7 +22,7 @@ final class LogTail {
     static final int MOST_BYTES = 256 << 10;
 
     /** More than the time in a log's first line. */
-    private static final int BEGINNING_BYTES = 256;
+    static final int BEGINNING_BYTES = 256;
 
     private LogTail() {}
 
@@ -44,7 +44,7 @@ final class LogTail {
 
     /** The lines after a position. The rest of a file that was rotated meanwhile comes first. */
     static Piece read(Path log, Optional<Place> after) throws IOException {
-        var rotated = log.resolveSibling(log.getFileName() + ".1");
+        var rotated = rotated(log);
         try (var channel = FileChannel.open(log)) {
             var offset = offset(channel, after);
             if (offset.isEmpty() && Files.exists(rotated)) {
@@ -55,6 +55,10 @@ final class LogTail {
             }
             return read(channel, offset.orElse(0), false);
         }
+    }
+
+    static Path rotated(Path log) {
+        return log.resolveSibling(log.getFileName() + ".1");
     }
 
     private static Piece readRotated(Path rotated, Optional<Place> after) throws IOException {
@@ -94,7 +98,7 @@ final class LogTail {
                 bytes.length == MOST_BYTES);
     }
 
-    private static byte[] read(FileChannel channel, long offset, int most) throws IOException {
+    static byte[] read(FileChannel channel, long offset, int most) throws IOException {
         var bytes = new byte[Math.clamp(channel.size() - offset, 0, most)];
         var buffer = ByteBuffer.wrap(bytes);
         while (buffer.hasRemaining() && channel.read(buffer, offset + buffer.position()) > 0) {
@@ -104,8 +108,13 @@ final class LogTail {
     }
 
     private static long beginning(FileChannel channel, long offset) throws IOException {
+        return beginning(read(channel, 0, BEGINNING_BYTES), offset);
+    }
+
+    /** What a {@link Place} at that offset holds of a file with these first bytes. */
+    static long beginning(byte[] first, long offset) {
         var checksum = new CRC32();
-        checksum.update(read(channel, 0, (int) Math.min(BEGINNING_BYTES, offset)));
+        checksum.update(first, 0, Math.clamp(offset, 0, first.length));
         return checksum.getValue();
     }
 

@@ -1,4 +1,4 @@
-/** Rotates the logs of an instance and ships them to Loki. Start with LogShipper. */
+/** Rotates the logs of an instance, ships them to Loki, and reads them for {@code matriarch logs}. Start with LogShipper or LogReader. */
 @NullMarked
 package io.matriarch.agent.logs;
 

@@ -12,12 +12,12 @@ public final class Redaction {
 
     /**
      * A string literal or a bare word after "password". All repetition is possessive, so no line makes it slow or
-     * overflows the stack. An unterminated literal ends with its line.
+     * overflows the stack. An unterminated literal ends with the text.
      */
     private static final Pattern SECRET = Pattern.compile("""
             (\\bpassword\\s*+=?+\\s*+)\
             (?:(?:E|U&)?+'(?:[^'\\\\]|\\\\.|'')*+(?:'|$)|\\$(\\w*+)\\$(?:(?!\\$\\2\\$).)*+(?:\\$\\2\\$|$)|(?<==\\s{0,9})[^\\s'"]++)\
-            """, Pattern.CASE_INSENSITIVE);
+            """, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     private static final Pattern IN_URL = Pattern.compile("(://[^:/@\\s]*+:)[^@\\s]++(?=@)");
 

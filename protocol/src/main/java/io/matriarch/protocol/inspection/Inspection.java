@@ -7,6 +7,8 @@ import io.matriarch.protocol.activity.ServerActivity;
 import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.activity.StatementCost;
 import io.matriarch.protocol.activity.TableReport;
+import io.matriarch.protocol.logs.LogExcerpt;
+import io.matriarch.protocol.logs.LogQuery;
 
 /**
  * A question to a member's host. It is sent as one line of JSON. The reply is one line too: the JSON of an {@code A}, or {@link #PROBLEM}
@@ -18,6 +20,7 @@ import io.matriarch.protocol.activity.TableReport;
     @JsonSubTypes.Type(value = Inspection.Proxies.class, name = "proxies"),
     @JsonSubTypes.Type(value = Inspection.Statements.class, name = "statements"),
     @JsonSubTypes.Type(value = Inspection.Tables.class, name = "tables"),
+    @JsonSubTypes.Type(value = Inspection.Logs.class, name = "logs"),
     @JsonSubTypes.Type(value = Inspection.End.class, name = "end")
 })
 public sealed interface Inspection<A> {
@@ -64,6 +67,19 @@ public sealed interface Inspection<A> {
         @Override
         public Class<TableReport> answerType() {
             return TableReport.class;
+        }
+    }
+
+    /** Entries of the instance's logs. */
+    record Logs(LogQuery query) implements Inspection<LogExcerpt> {
+        @Override
+        public Class<LogExcerpt> answerType() {
+            return LogExcerpt.class;
+        }
+
+        @Override
+        public boolean needsOwnProcess() {
+            return true;
         }
     }
 
