@@ -27,6 +27,7 @@ import io.matriarch.orchestrator.journal.IncidentLogs;
 import io.matriarch.orchestrator.journal.IncidentResource;
 import io.matriarch.orchestrator.journal.JournalResource;
 import io.matriarch.orchestrator.journal.ReplayResource;
+import io.matriarch.orchestrator.logs.LogsResource;
 import io.matriarch.orchestrator.metrics.Metrics;
 import io.matriarch.orchestrator.operation.ClusterResource;
 import io.matriarch.orchestrator.operation.CommandResource;
@@ -124,6 +125,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new JobResource(planning).routes());
         routes.addAll(new RiskResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(new HostResource(ports.gateway(), ports.hosts(), placements, journal, new RandomIds()).routes());
+        routes.addAll(new LogsResource(ports.gateway(), ports.inspector(), ports.clock()).routes());
         routes.addAll(new CaResource(ports.tls()).routes());
         routes.addAll(backups.routes());
         return routes;
