@@ -25,6 +25,7 @@ import io.matriarch.app.cli.job.CheckCommand;
 import io.matriarch.app.cli.job.DrillCommand;
 import io.matriarch.app.cli.journal.AuditCommand;
 import io.matriarch.app.cli.journal.JournalCommand;
+import io.matriarch.app.cli.logs.LogsCommand;
 import io.matriarch.app.cli.operation.AbortCommand;
 import io.matriarch.app.cli.operation.OperationsCommand;
 import io.matriarch.app.cli.operation.ScheduleCommand;
@@ -184,6 +185,7 @@ public final class Main implements Runnable {
             new CheckCommand(shell),
             new RemoveCommand(shell),
             new EventsCommand(shell),
+            new LogsCommand(shell),
             new ReplayCommand(shell),
             new ExplainCommand(shell),
             new RiskCommand(shell),

@@ -17,7 +17,7 @@ public final class CommandsByTask implements IHelpSectionRenderer {
             Map.entry("Change the primary", "switchover failover site pause resume"),
             Map.entry("Maintain servers and hosts", "restart reconnect upgrade reinit host schedule abort"),
             Map.entry("Back up, restore and verify", "backup backups restore take-over drill branch check"),
-            Map.entry("Look back", "events explain sla replay audit"),
+            Map.entry("Look back", "events logs explain sla replay audit"),
             Map.entry("Control access", "token ca rotate"),
             Map.entry("Run Matriarch itself", "server agent journal"));
 
