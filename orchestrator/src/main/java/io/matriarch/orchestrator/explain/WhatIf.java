@@ -1,11 +1,15 @@
 package io.matriarch.orchestrator.explain;
 
 import io.matriarch.core.failover.FailoverDelay;
+import io.matriarch.core.failover.FailoverPolicy;
+import io.matriarch.core.failover.RecordedInputs;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.core.text.Amounts;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.evidence.DecisionInputs;
 import io.matriarch.protocol.value.OneOf;
 import io.matriarch.protocol.value.Schema;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,10 +64,17 @@ public record WhatIf(
                 ? List.<String>of()
                 : notes(events, overrides, reruns);
         var decisive = first(reruns, DIFFERENT).or(() -> first(reruns, UNANSWERABLE));
+        var lacksCandidate = first(reruns, DIFFERENT).isPresent()
+                && events.steps().stream()
+                        .flatMap(step -> step.inputs().stream())
+                        .noneMatch(inputs -> hasPromotableStandby(overrides.on(inputs)));
         return new WhatIf(
                 overrides.words(),
                 decisive.map(Rerun::result).orElse(SAME),
-                decisive.map(WhatIf::sentence).orElse("Every decision would have been the same."),
+                (lacksCandidate
+                                ? "No standby could have been promoted: each is tagged nofailover, offline or delayed. "
+                                : "")
+                        + decisive.map(WhatIf::sentence).orElse("Every decision would have been the same."),
                 reruns,
                 notes);
     }
@@ -85,14 +96,31 @@ public record WhatIf(
         if (obstacle.isPresent()) {
             return new Rerun(step.sequence(), UNANSWERABLE, recorded.headline(), Optional.empty(), obstacle);
         }
-        var other = PolicyRun.on(
-                overrides.on(step.inputs().orElseThrow()), step.event().at());
+        var other =
+                decide(overrides.on(step.inputs().orElseThrow()), step.event().at());
         return new Rerun(
                 step.sequence(),
                 other.actsLike(recorded) ? SAME : DIFFERENT,
                 recorded.headline(),
                 Optional.of(DecisionReport.of(step, other)),
                 Optional.empty());
+    }
+
+    /** Without a promotable standby no report can change the decision, so the answer is what follows the brief wait for reports. */
+    private static PolicyOutcome decide(DecisionInputs inputs, Instant at) {
+        var outcome = PolicyRun.on(inputs, at);
+        if (hasPromotableStandby(inputs) || !outcome.code().equals(Optional.of(FailoverPolicy.ASKING))) {
+            return outcome;
+        }
+        return PolicyRun.on(
+                inputs,
+                at.plus(Timings.of(RecordedInputs.state(inputs).settings()).evidenceWait()));
+    }
+
+    private static boolean hasPromotableStandby(DecisionInputs inputs) {
+        return inputs.instances().stream()
+                .anyMatch(instance -> !instance.id().equals(inputs.leader().instance())
+                        && instance.spec().mayBePromoted());
     }
 
     private static Optional<String> obstacle(IncidentStep step, PolicyOutcome recorded, Overrides overrides) {

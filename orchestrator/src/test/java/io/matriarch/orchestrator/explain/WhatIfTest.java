@@ -97,6 +97,24 @@ class WhatIfTest {
     }
 
     @Test
+    void withoutAPromotableStandbyACrashedPrimaryIsRestarted() {
+        var scene = aCluster()
+                .postgresCrashes(1, "0/3000200")
+                .react()
+                .after(Duration.ofMillis(50))
+                .standbyAt(2, "0/3000200")
+                .react();
+
+        assertThat(whatIf(scene, "pg-test-2.nofailover=true").summary())
+                .startsWith("At event")
+                .endsWith("\"wait\" instead of \"promote pg-test-2\".");
+        assertThat(whatIf(scene, "pg-test-2.nofailover=true,pg-test-3.nofailover=true")
+                        .summary())
+                .startsWith("No standby could have been promoted")
+                .endsWith("\"restart the primary in place\" instead of \"promote pg-test-2\".");
+    }
+
+    @Test
     void inQuorumModeNoStandbyIsPromotedThatMayLackACommit() {
         assertThat(last(whatIf(Failures.quorumFailover(), "pg-test-2.nofailover=true"))
                         .target())
