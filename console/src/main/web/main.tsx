@@ -3,6 +3,7 @@ import "uplot/dist/uPlot.min.css";
 import { App } from "./shell/App";
 import "./shell/base.css";
 import "./parts/parts.css";
+import "./shell/phone.css";
 
 const root = document.getElementById("root");
 if (root) createRoot(root).render(<App />);

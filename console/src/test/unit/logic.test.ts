@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { outcomeOf } from "../../main/web/actions/actions";
+import { outcomeOf } from "../../main/web/actions/outcome";
 import { lastEventId } from "../../main/web/api/stream";
 import type {
   Cluster,
@@ -11,11 +11,13 @@ import type {
   Risk,
   Row,
 } from "../../main/web/api/types";
-import { connectionString } from "../../main/web/cluster/connection";
+import { connectionString, takesWrites } from "../../main/web/cluster/connection";
 import { layOut, pastNodes } from "../../main/web/cluster/drawing";
 import { withSample } from "../../main/web/cluster/lag";
-import { matches, troubleFirst } from "../../main/web/fleet/health";
+import { lossOf } from "../../main/web/cluster/loss";
+import { healthOf, troubleFirst } from "../../main/web/fleet/health";
 import { hostWork } from "../../main/web/fleet/hosts";
+import { search } from "../../main/web/fleet/search";
 import { capitalized } from "../../main/web/parts/format";
 
 const row = (instance: string, role: Row["role"], state: string): Row => ({
@@ -98,11 +100,70 @@ test("the fleet is ordered by health, then risk, then name", () => {
 
 test("a search needs all of its words, in any case", () => {
   const entries = troubleFirst([cluster("orders"), cluster("users")], []);
-  const found = (search: string) =>
-    entries.filter((entry) => matches(entry, search)).map((entry) => entry.cluster.name);
+  const found = (text: string) => search(entries, text).map((entry) => entry.cluster.name);
   assert.deepEqual(found("ORD 10.0.0.7"), ["orders"]);
   assert.deepEqual(found("orders users"), []);
   assert.deepEqual(found(""), ["orders", "users"]);
+});
+
+test("a search puts full matches first, and takes an address with any port", () => {
+  const on = (of: Cluster, host: string, port = 5432) => ({
+    ...of,
+    rows: of.rows.map((one) => ({ ...one, host, port })),
+  });
+  const troubled = on(cluster("app12", "crashed"), "10.0.0.12");
+  const clusters = [
+    troubled,
+    on(cluster("app1"), "10.0.0.1"),
+    on(cluster("b"), "10.0.0.1", 6000),
+    on(cluster("v6"), "fd00::2"),
+  ];
+  const found = (text: string) => search(troubleFirst(clusters, []), text).map((entry) => entry.cluster.name);
+  assert.deepEqual(found("app"), ["app12", "app1"]);
+  assert.deepEqual(found("App1"), ["app1", "app12"]);
+  assert.deepEqual(found("10.0.0.1"), ["app1", "b", "app12"]);
+  assert.deepEqual(found("10.0.0.1:6000"), ["b", "app1"]);
+  assert.deepEqual(found("10.0.0.12:5433"), ["app12"]);
+  assert.deepEqual(found("[fd00::2]:5433"), ["v6"]);
+  assert.deepEqual(found("fd00::2"), ["v6"]);
+});
+
+test("a failover to the primary itself is not called a failover", () => {
+  const label = (instance: string) =>
+    healthOf({ ...cluster("pg"), operations: [{ id: "op", kind: "failover", instance, startedAt: "" }] }).label;
+  assert.equal(label("pg-1"), "confirming the primary");
+  assert.equal(label("pg-2"), "failing over");
+});
+
+test("a replaced primary is drawn as lost only after a failure", () => {
+  const drawn = (since: string, ...outcomes: ("switched-over" | "failed-over")[]) => {
+    const replayed = state({ a: undefined, b: undefined });
+    Object.assign(replayed.instances.b ?? {}, { membership: "LOST", since });
+    const incidents = outcomes.map((outcome, id) => ({ id, outcome, new_primary: "a" })).reverse();
+    return pastNodes(replayed, incidents).at(-1)?.state;
+  };
+  assert.equal(drawn("", "failed-over", "switched-over"), "demoted, rejoining");
+  assert.equal(drawn("", "switched-over", "failed-over"), "lost");
+  assert.equal(drawn("later", "switched-over"), "lost");
+  assert.equal(drawn(""), "not rejoined yet");
+});
+
+test("the forecast's figure is the worst case", () => {
+  assert.equal(lossOf({}).figure, "–");
+  assert.equal(lossOf({ loss_bytes: 0 }).figure, "no upper bound");
+  assert.equal(lossOf({ loss_bytes: 0, loss_at_most_bytes: 1 << 20 }).figure, "up to 1 MB");
+  assert.equal(lossOf({ loss_bytes: 2048, loss_at_most_bytes: 2048 }).figure, "2 kB");
+  assert.equal(lossOf({ loss_bytes: 0, loss_at_most_bytes: 0 }).figure, "none");
+  assert.equal(lossOf({ loss_bytes: 0, loss_at_most_bytes: 0, loss_notes: ["t"] }).figure, "only in unlogged tables");
+});
+
+test("only a service that leads to a writable primary alone is for writes", () => {
+  const checks = ["/primary", "/read-write?tag_a=b", "/read-only", "/replica", "/health"];
+  assert.deepEqual(
+    checks.map((check) => takesWrites({ check }, false)),
+    [true, true, false, false, false],
+  );
+  assert.equal(takesWrites({ check: "/leader" }, true), false);
 });
 
 test("a cascading replica is drawn below its source, except during a change of primary", () => {
@@ -140,13 +201,11 @@ test("the lag plot has a gap where no data arrived, and forgets old samples", ()
 
 test("an operation is completed only by its own event", () => {
   const line = (type: string, operation: string): HistoryLine[] => [{ sequence: 9, at: "", text: "", type, operation }];
-  const outcome = (lines: HistoryLine[]) => outcomeOf("op-1", 8, lines, cluster("pg"));
+  const answer = { operation: "op-1", sequence: 8 };
+  const outcome = (lines: HistoryLine[]) => outcomeOf(answer, lines, cluster("pg"));
   assert.equal(outcome([]), "running");
   assert.equal(outcome(line("switchover-completed", "op-1")), "completed");
-  assert.equal(
-    outcomeOf("op-1", 8, line("switchover-completed", "op-1"), { ...cluster("pg"), sequence: 8 }),
-    "running",
-  );
+  assert.equal(outcomeOf(answer, line("switchover-completed", "op-1"), { ...cluster("pg"), sequence: 8 }), "running");
   assert.equal(outcome(line("switchover-abandoned", "op-1")), "failed");
   assert.equal(outcome(line("instance-task-failed", "op-1")), "failed");
   assert.equal(outcome(line("failover-completed", "op-2")), "unknown");
@@ -155,7 +214,7 @@ test("an operation is completed only by its own event", () => {
 test("a connection string brackets IPv6 addresses and encodes names", () => {
   assert.equal(
     connectionString(["10.0.0.1", "fd00::2"], 5433, { name: "my db", owner: "a@b" }),
-    "postgresql://a%40b@10.0.0.1:5433,[fd00::2]:5433/my%20db",
+    "postgresql://a%40b@10.0.0.1:5433,[fd00::2]:5433/my%20db?connect_timeout=10",
   );
 });
 

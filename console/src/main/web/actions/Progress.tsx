@@ -1,9 +1,8 @@
-import { clusterPath } from "../api/client";
-import { useResource } from "../api/resource";
-import type { Answer, Cluster, HistoryLine } from "../api/types";
+import { useEffect } from "react";
+import type { Answer, Cluster } from "../api/types";
 import { Loaded, Notice } from "../parts/common";
 import { EventList } from "../parts/EventList";
-import { outcomeOf } from "./actions";
+import { outcomeOf, useEventsSince } from "./outcome";
 
 const OUTCOMES = {
   running: ["neutral", "In progress. It continues on the server if you close this dialog."],
@@ -12,24 +11,34 @@ const OUTCOMES = {
   unknown: ["warning", "No longer in progress, and no event reports its outcome. Check the history."],
 } as const;
 
-export function Progress({ cluster, answer, onClose }: { cluster: Cluster; answer: Answer; onClose: () => void }) {
-  const from = answer.events[0]?.sequence ?? answer.sequence + 1;
-  const lines = useResource<HistoryLine[]>(clusterPath(cluster.name, "/history", { from }), {
-    version: cluster.sequence,
-  });
-  const { operation } = answer;
-  // Until the page shows what the command has done, the next dialog would review an outdated cluster.
-  const recorded = cluster.sequence >= answer.sequence ? "completed" : "running";
-  const outcome = operation ? outcomeOf(operation, answer.sequence, lines.data ?? [], cluster) : recorded;
-  const [tone, text] = OUTCOMES[outcome];
-  const instance = cluster.operations.find(({ id }) => id === operation)?.instance;
+interface Props {
+  cluster: Cluster;
+  answer: Answer;
+  /** What the page does not show of the command's result yet. */
+  awaited?: string;
+  /** Called when the dialog shows how the operation has ended. */
+  onEnded: () => void;
+  onClose: () => void;
+}
+
+export function Progress({ cluster, answer, awaited, onEnded, onClose }: Props) {
+  const lines = useEventsSince(answer, cluster);
+  const outcome = outcomeOf(answer, lines.data ?? [], cluster);
+  useEffect(() => {
+    if (outcome !== "running") onEnded();
+  }, [outcome, onEnded]);
+  const settling = outcome === "completed" && awaited !== undefined;
+  const [tone, text] = settling
+    ? (["neutral", `The task has ended. Waiting for ${awaited}.`] as const)
+    : OUTCOMES[outcome];
+  const instance = cluster.operations.find(({ id }) => id === answer.operation)?.instance;
   const row = cluster.rows.find((candidate) => candidate.instance === instance);
   return (
     <>
       <div role="status">
         <Notice tone={tone}>{text}</Notice>
       </div>
-      {outcome === "running" && <progress aria-label="In progress" />}
+      {(outcome === "running" || settling) && <progress aria-label="In progress" />}
       {row && (
         <p>
           {row.instance}: {row.state} {row.note && `(${row.note})`}

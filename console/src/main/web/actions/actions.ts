@@ -1,4 +1,11 @@
-import type { Cluster, HistoryLine, OperationExit } from "../api/types";
+import type { Backup, Cluster, OperationExit } from "../api/types";
+import { toneOf } from "../fleet/health";
+
+/** What the page behind a dialog shows. */
+export interface Shown {
+  cluster: Cluster;
+  backups?: Backup[];
+}
 
 /** A command that the console offers. */
 export interface Action {
@@ -14,9 +21,23 @@ export interface Action {
   decision?: string;
   /** The user must type the name of the instance, or else of the cluster. A plan with a harm requires that too. */
   destructive?: boolean;
+  /** What the page lacks of the result, if anything. An agent reports the end of a task before it reports its effect. */
+  awaited?: (now: Shown, before: Shown) => string | undefined;
 }
 
 const replicas = (cluster: Cluster) => cluster.rows.filter((row) => row.instance !== cluster.leader);
+
+const healthOfInstance =
+  (instance: string) =>
+  ({ cluster }: Shown) => {
+    const row = cluster.rows.find((candidate) => candidate.instance === instance);
+    return row && toneOf(row) !== "ok" ? `${instance} to be healthy (now: ${row.state})` : undefined;
+  };
+
+function newBackup(now: Shown, before: Shown) {
+  const known = new Set(before.backups?.map(({ label }) => label));
+  return now.backups?.some(({ label }) => !known.has(label)) ? undefined : "the agent to list the backup";
+}
 
 export const SWITCHOVER: Action = {
   label: "Switchover",
@@ -54,12 +75,14 @@ export const BACKUP: Action = {
       ["full", "Full"],
     ],
   },
+  awaited: newBackup,
 };
 
 export const restart = (instance: string): Action => ({
   label: "Restart",
   route: "/instances/{id}/restart",
   instance,
+  awaited: healthOfInstance(instance),
 });
 
 export const reinit = (instance: string): Action => ({
@@ -67,6 +90,7 @@ export const reinit = (instance: string): Action => ({
   route: "/instances/{id}/reinit",
   instance,
   destructive: true,
+  awaited: healthOfInstance(instance),
 });
 
 export const abort = (exit: OperationExit): Action => ({
@@ -75,20 +99,3 @@ export const abort = (exit: OperationExit): Action => ({
   body: exit.abort,
   destructive: exit.abort?.force,
 });
-
-export type Outcome = "running" | "completed" | "failed" | "unknown";
-
-/**
- * How an operation stands.
- *
- * @param lines the events since the command
- * @param started the cluster's sequence number after the command
- */
-export function outcomeOf(operation: string, started: number, lines: HistoryLine[], cluster: Cluster): Outcome {
-  const own = lines.filter((line) => line.operation === operation);
-  if (own.some(({ type }) => /-(failed|abandoned)$/.test(type))) return "failed";
-  const end = own.find(({ type }) => type.endsWith("-completed"));
-  if (end) return cluster.sequence >= end.sequence ? "completed" : "running";
-  const allRead = cluster.sequence >= started && (lines.at(-1)?.sequence ?? 0) >= cluster.sequence;
-  return allRead && !cluster.operations.some(({ id }) => id === operation) ? "unknown" : "running";
-}

@@ -5,8 +5,8 @@ import { type Action, BACKUP, PAUSE, RESUME, SWITCHOVER } from "../actions/actio
 import { clusterPath } from "../api/client";
 import { useResource, useStale } from "../api/resource";
 import { useAnnouncedSequence } from "../api/stream";
-import type { Cluster } from "../api/types";
-import { healthOf } from "../fleet/health";
+import type { Backup, Cluster } from "../api/types";
+import { healthOf, keepsPrimary } from "../fleet/health";
 import { HistoryView } from "../history/HistoryView";
 import { IncidentView } from "../history/IncidentView";
 import { Badge, Freshness, Loading, NotFound, Notice } from "../parts/common";
@@ -14,6 +14,12 @@ import { dateTime, words } from "../parts/format";
 import { clusterLink, positiveInteger, useTitle } from "../shell/location";
 import { type LagSample, withSample } from "./lag";
 import { Overview } from "./Overview";
+
+/** `views` are the segments after the cluster's name for which the tab is the current one. */
+const TABS: { label: string; below: string; views: (string | undefined)[] }[] = [
+  { label: "Overview", below: "", views: [undefined] },
+  { label: "History", below: "/history", views: ["history", "incidents"] },
+];
 
 /** Keeps one cluster current for all of its views. */
 export function ClusterPage({ name, below }: { name: string; below: string[] }) {
@@ -24,6 +30,13 @@ export function ClusterPage({ name, below }: { name: string; below: string[] }) 
   const [samples, setSamples] = useState<LagSample[]>([]);
   const [action, setAction] = useState<Action>();
   const { data: cluster, receivedAt } = live;
+  const [view, argument] = below;
+  // The overview and the dialog share one list, so that the dialog ends when the page has the new backup.
+  const wantsBackups = cluster && (view === undefined || action === BACKUP);
+  const backups = useResource<Backup[]>(wantsBackups ? clusterPath(name, "/backups") : undefined, {
+    everyMs: action === BACKUP ? 1000 : 10_000,
+    version: cluster?.sequence,
+  });
 
   const [sampled, setSampled] = useState<{ cluster: Cluster; receivedAt: number }>();
   if (cluster && receivedAt && (cluster !== sampled?.cluster || receivedAt !== sampled.receivedAt)) {
@@ -43,7 +56,6 @@ export function ClusterPage({ name, below }: { name: string; below: string[] }) 
     );
   }
   const button = (offered: Action) => <ActionButton action={offered} stale={stale} onOpen={setAction} />;
-  const [view, argument] = below;
   const incident = view === "incidents" ? positiveInteger(argument) : undefined;
   return (
     <Freshness of={live} stale={stale}>
@@ -64,16 +76,15 @@ export function ClusterPage({ name, below }: { name: string; below: string[] }) 
         </div>
       </div>
       <nav className="tabs" aria-label="Cluster">
-        <a href={clusterLink(name)} aria-current={view ? undefined : "page"}>
-          Overview
-        </a>
-        <a href={clusterLink(name, "/history")} aria-current={view ? "page" : undefined}>
-          History
-        </a>
+        {TABS.map(({ label, below: path, views }) => (
+          <a key={label} href={clusterLink(name, path)} aria-current={views.includes(view) ? "page" : undefined}>
+            {label}
+          </a>
+        ))}
       </nav>
       <Conditions cluster={cluster} />
       {view === undefined ? (
-        <Overview cluster={cluster} samples={samples} button={button} />
+        <Overview cluster={cluster} samples={samples} backups={backups} button={button} />
       ) : view === "history" ? (
         <HistoryView cluster={cluster} />
       ) : incident ? (
@@ -81,7 +92,14 @@ export function ClusterPage({ name, below }: { name: string; below: string[] }) 
       ) : (
         <NotFound />
       )}
-      {action && <ActionDialog action={action} cluster={cluster} stale={stale} onClose={() => setAction(undefined)} />}
+      {action && (
+        <ActionDialog
+          action={action}
+          shown={{ cluster, backups: backups.data }}
+          stale={stale}
+          onClose={() => setAction(undefined)}
+        />
+      )}
     </Freshness>
   );
 }
@@ -93,7 +111,9 @@ function Conditions({ cluster }: { cluster: Cluster }) {
       {cluster.paused && <Notice tone="warning">Paused: automatic failover is suspended.</Notice>}
       {cluster.operations.map(({ id, kind, instance, startedAt }) => (
         <Notice key={`${id} ${kind} ${instance}`} tone="neutral">
-          In progress since {dateTime(startedAt)}: {words(kind)} {instance && `(${instance})`}
+          In progress since {dateTime(startedAt)}:{" "}
+          {keepsPrimary(cluster, { kind, instance }) ? "new epoch for the primary" : words(kind)}{" "}
+          {instance && `(${instance})`}
         </Notice>
       ))}
       {cluster.contents.shortfalls.map(({ sentence }, index) => (

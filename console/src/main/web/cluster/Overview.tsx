@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
 import { type Action, reinit, restart } from "../actions/actions";
 import { clusterPath } from "../api/client";
-import { useResource, useStale } from "../api/resource";
-import type { Cluster, HistoryLine, InstanceDetails, Risk, State } from "../api/types";
-import { RISK_TONES, toneOf } from "../fleet/health";
-import { Badge, Card, Figure, Loaded, Notice, Table } from "../parts/common";
+import { type Resource, useResource } from "../api/resource";
+import type { Backup, Cluster, HistoryLine, InstanceDetails, State } from "../api/types";
+import { toneOf } from "../fleet/health";
+import { Badge, Card, Loaded, Table } from "../parts/common";
 import { EventList } from "../parts/EventList";
 import { bytes, seconds } from "../parts/format";
 import { clusterLink } from "../shell/location";
@@ -12,7 +12,9 @@ import { liveNodes } from "./drawing";
 import { type LagSample, WINDOW_SECONDS } from "./lag";
 import { LagPlot } from "./LagPlot";
 import { Operations } from "./Operations";
-import { Backups, PendingRestarts, Services, Slots } from "./panels";
+import { Backups, PendingRestarts, Slots } from "./panels";
+import { RiskCard } from "./RiskCard";
+import { Services } from "./Services";
 import { SiteCard } from "./SiteCard";
 import { Topology } from "./Topology";
 
@@ -21,12 +23,14 @@ const RECENT_EVENTS = 6;
 interface Props {
   cluster: Cluster;
   samples: LagSample[];
+  backups: Resource<Backup[]>;
   button: (action: Action) => ReactNode;
 }
 
-export function Overview({ cluster, samples, button }: Props) {
+export function Overview({ cluster, samples, backups, button }: Props) {
   const { name, sequence } = cluster;
-  const state = useResource<State>(clusterPath(name, "/state"), { version: sequence }).data?.state;
+  const replayed = useResource<State>(clusterPath(name, "/state"), { version: sequence });
+  const state = replayed.data?.state;
   const details = useResource<InstanceDetails[]>(clusterPath(name, "/instances"), { everyMs: 5000 });
   const from = Math.max(1, sequence - RECENT_EVENTS + 1);
   const recent = useResource<HistoryLine[]>(clusterPath(name, "/history", { from, limit: RECENT_EVENTS }), {
@@ -88,51 +92,12 @@ export function Overview({ cluster, samples, button }: Props) {
           <Loaded from={recent}>{(lines) => <EventList cluster={name} lines={[...lines].reverse()} />}</Loaded>
         </Card>
       </div>
-      <Services cluster={cluster} database={state?.settings.databases[0]} />
+      <Services cluster={cluster} replayed={replayed} />
       <div className="columns even">
         <Slots details={details} primary={cluster.leader} />
         <PendingRestarts details={details} />
       </div>
-      <Backups cluster={cluster} />
+      <Backups cluster={cluster} backups={backups} />
     </>
-  );
-}
-
-function RiskCard({ cluster }: { cluster: Cluster }) {
-  const risk = useResource<Risk>(clusterPath(cluster.name, "/risk"), { everyMs: 2000, version: cluster.sequence });
-  const level = useStale(risk, 15_000) ? "unknown" : risk.data?.level;
-  return (
-    <Card title="If the primary failed now" aside={level && <Badge tone={RISK_TONES[level]}>risk: {level}</Badge>}>
-      <Loaded from={risk}>
-        {(forecast) => (
-          <>
-            <dl className="figures">
-              <Figure label="Successor">{forecast.successor ?? "none"}</Figure>
-              <Figure label="Estimated outage" note={`pg_rto ${seconds(forecast.rto_seconds)}`}>
-                {seconds(forecast.outage_seconds)}
-              </Figure>
-              <Figure label="WAL lost" note={`pg_rpo ${bytes(forecast.rpo_bytes)}`}>
-                {bytes(forecast.loss_bytes)}
-              </Figure>
-            </dl>
-            {forecast.rpo_bytes === 0 && (
-              <p>
-                Not counted: commits that a client canceled or made with a lowered synchronous_commit. A forced failover
-                can lose more.
-              </p>
-            )}
-            {forecast.loss_notes?.map((note) => (
-              <p key={note}>Note: {note}</p>
-            ))}
-            {forecast.findings.map((finding, index) => (
-              <Notice key={index} tone={finding.severity}>
-                {finding.message}
-              </Notice>
-            ))}
-            {forecast.level === "ok" && <p className="muted">Nothing would prevent an automatic failover.</p>}
-          </>
-        )}
-      </Loaded>
-    </Card>
   );
 }

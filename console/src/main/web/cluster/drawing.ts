@@ -1,5 +1,5 @@
 // What the topology shows, from the live rows or from the replayed journal.
-import type { Cluster, ReplayedClusterState } from "../api/types";
+import type { Cluster, Incident, ReplayedClusterState } from "../api/types";
 import { type Tone, toneOf } from "../fleet/health";
 import { byName, bytes, words } from "../parts/format";
 
@@ -49,9 +49,19 @@ export function liveNodes(cluster: Cluster, state: ReplayedClusterState | undefi
   return withUpstream(nodes, state);
 }
 
-/** The journal records roles, membership and operations, but not lag. */
-export function pastNodes(state: ReplayedClusterState): DrawnNode[] {
+type Change = Pick<Incident, "id" | "outcome" | "new_primary">;
+
+/**
+ * The journal records roles, membership and operations, but not lag.
+ *
+ * @param incidents those that had begun by then. The state has every replaced primary as lost until it streams, also after a switchover.
+ */
+export function pastNodes(state: ReplayedClusterState, incidents: Change[] = []): DrawnNode[] {
   const primary = state.leader?.instance;
+  const promotion = incidents
+    .filter(({ new_primary }) => new_primary === primary)
+    .sort((a, b) => a.id - b.id)
+    .at(-1);
   const nodes = Object.entries(state.instances).map(([id, instance]): DrawnNode => {
     const node = (label: string, tone: Tone) => ({
       ...place(id, primary, state),
@@ -60,10 +70,16 @@ export function pastNodes(state: ReplayedClusterState): DrawnNode[] {
       tone,
     });
     if (id === primary && state.suspicion) return node("suspected", "critical");
-    if (state.change && "to" in state.change && id === state.change.to) return node("being promoted", "warning");
+    if (state.change && "to" in state.change && id === state.change.to) {
+      return node(id === primary ? "taking a new epoch" : "being promoted", "warning");
+    }
     if (id === primary && state.change) return node(`${words(state.change.kind)} started`, "warning");
     if (instance.task) return node(words(instance.task.kind), "warning");
     if (instance.ailment) return node("unhealthy", "warning");
+    if (instance.membership === "LOST" && instance.since === state.leader?.since) {
+      if (!promotion) return node("not rejoined yet", "warning");
+      if (promotion.outcome === "switched-over") return node("demoted, rejoining", "warning");
+    }
     if (instance.membership === "LOST") return node("lost", "critical");
     if (instance.membership === "EXPECTED") return node("being built", "warning");
     return node(id === primary ? "running" : "joined", "ok");
@@ -76,6 +92,8 @@ export interface Cell {
   depth: number;
   /** The column of its centre; a parent is centred above its children. */
   column: number;
+  /** Its line in an outline, where each node is followed by those that replicate from it. */
+  line: number;
 }
 
 /** Lays the nodes out as trees. Nodes that replicate from each other in a circle are drawn too. */
@@ -86,11 +104,12 @@ export function layOut(nodes: DrawnNode[]): Cell[] {
   let columns = 0;
   const visit = (node: DrawnNode, depth: number) => {
     if (visited.has(node.id)) return;
+    const line = visited.size;
     visited.add(node.id);
     const first = columns;
     sorted.filter((other) => other.source === node.id).forEach((child) => visit(child, depth + 1));
     if (columns === first) columns++;
-    cells.push({ node, depth, column: (first + columns - 1) / 2 });
+    cells.push({ node, depth, column: (first + columns - 1) / 2, line });
   };
   [...sorted.filter((node) => node.source === undefined), ...sorted].forEach((node) => visit(node, 0));
   return cells.sort((a, b) => byName(a.node.id, b.node.id));

@@ -1,62 +1,8 @@
-import { useRef, useState } from "react";
 import { clusterPath } from "../api/client";
 import { type Resource, useResource } from "../api/resource";
-import type { Backup, Cluster, InstanceDetails, ReplayedDatabaseSpec, Risk, Service } from "../api/types";
+import type { Backup, Cluster, InstanceDetails, Risk } from "../api/types";
 import { Badge, Card, Loaded, Notice, Table } from "../parts/common";
 import { bytes, dateTime, seconds } from "../parts/format";
-import { connectionString } from "./connection";
-
-export function Services({ cluster, database }: { cluster: Cluster; database?: ReplayedDatabaseSpec }) {
-  const path = clusterPath(cluster.name, "/services");
-  const services = useResource<Service[]>(path, { everyMs: 3000, version: cluster.sequence });
-  const hosts = cluster.rows.map((row) => row.host);
-  return (
-    <Card title="Services">
-      <Loaded from={services}>
-        {(all) =>
-          all.length === 0 ? (
-            <p className="muted">No services are declared.</p>
-          ) : (
-            <Table columns={["Service", "Routes to", "Connection string"]}>
-              {all.map(({ service, port, leads_to }) => (
-                <tr key={service}>
-                  <th scope="row">{service}</th>
-                  <td>{leads_to.join(", ") || <Badge tone="critical">no instance</Badge>}</td>
-                  <td>
-                    <Copyable text={connectionString(hosts, port, database)} what={service} />
-                  </td>
-                </tr>
-              ))}
-            </Table>
-          )
-        }
-      </Loaded>
-    </Card>
-  );
-}
-
-/** Browsers offer the clipboard only over HTTPS and on loopback; elsewhere the button selects the text. */
-function Copyable({ text, what }: { text: string; what: string }) {
-  const code = useRef<HTMLElement>(null);
-  const [label, setLabel] = useState("Copy");
-  const copy = async () => {
-    try {
-      await navigator.clipboard.writeText(text);
-      setLabel("Copied");
-    } catch {
-      if (code.current) getSelection()?.selectAllChildren(code.current);
-      setLabel("Selected");
-    }
-  };
-  return (
-    <div className="copyable">
-      <code ref={code}>{text}</code>
-      <button aria-label={`${label}: ${what}`} onClick={copy} onBlur={() => setLabel("Copy")}>
-        {label}
-      </button>
-    </div>
-  );
-}
 
 function Unreported({ instances }: { instances: InstanceDetails[] }) {
   const silent = instances.filter(({ reported }) => !reported).map(({ instance }) => instance);
@@ -147,9 +93,7 @@ function LastProof({ cluster }: { cluster: Cluster }) {
   );
 }
 
-export function Backups({ cluster }: { cluster: Cluster }) {
-  const path = clusterPath(cluster.name, "/backups");
-  const backups = useResource<Backup[]>(path, { everyMs: 10_000, version: cluster.sequence });
+export function Backups({ cluster, backups }: { cluster: Cluster; backups: Resource<Backup[]> }) {
   return (
     <Card title="Backups">
       <LastProof cluster={cluster} />

@@ -4,8 +4,9 @@ import type { Cluster, Risk } from "../api/types";
 import { Badge, Freshness, Loading, Notice, Table } from "../parts/common";
 import { bytes } from "../parts/format";
 import { clusterLink, positiveInteger, setQuery, useLocation, useTitle } from "../shell/location";
-import { type FleetEntry, largestLag, matches, RISK_TONES, troubleFirst } from "./health";
+import { type FleetEntry, largestLag, RISK_TONES, troubleFirst } from "./health";
 import { HostsCard } from "./HostsCard";
+import { search } from "./search";
 
 const PAGE_SIZE = 100;
 
@@ -27,16 +28,16 @@ export function FleetPage() {
   const entries = useMemo(() => troubleFirst(clusters.data ?? [], currentRisks ?? []), [clusters.data, currentRisks]);
 
   const { query } = useLocation();
-  const search = query.get("q") ?? "";
+  const text = query.get("q") ?? "";
   const show = query.get("show") ?? "";
   const filter = FILTERS.find(({ id }) => id === show);
-  const found = entries.filter((entry) => (filter?.test(entry) ?? true) && matches(entry, search));
+  const found = search(filter ? entries.filter(filter.test) : entries, text);
 
   return (
     <Freshness of={clusters} stale={stale}>
       <div className="spread">
         <h1>Fleet</h1>
-        <Search text={search} first={found[0]?.cluster.name} />
+        <Search text={text} first={found[0]?.cluster.name} />
       </div>
       {clusters.data ? (
         <>

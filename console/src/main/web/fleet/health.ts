@@ -1,4 +1,4 @@
-import type { Cluster, Risk, Row } from "../api/types";
+import type { Cluster, Operation, Risk, Row } from "../api/types";
 import { byName, words } from "../parts/format";
 
 export type Tone = "ok" | "warning" | "critical" | "neutral";
@@ -22,6 +22,10 @@ export function toneOf({ role, state }: Row): Tone {
   return ["unreachable", "crashed", "stopped"].includes(state) ? "critical" : "warning";
 }
 
+/** After an aborted switchover, for example, the primary takes a new epoch. The journal records that as a failover to itself. */
+export const keepsPrimary = (cluster: Cluster, { kind, instance }: Pick<Operation, "kind" | "instance">) =>
+  kind === "failover" && instance === cluster.leader;
+
 /** The worst that can be said of a cluster. */
 export function healthOf(cluster: Cluster): Health {
   const running = (...kinds: string[]) => cluster.operations.some(({ kind }) => kinds.includes(kind));
@@ -30,6 +34,10 @@ export function healthOf(cluster: Cluster): Health {
   const detail = unhealthy.map((row) => `${row.instance}: ${row.state}`).join(", ") || undefined;
 
   if (cluster.lifecycle !== "managed") return { tone: "neutral", label: words(cluster.lifecycle) };
+  if (cluster.operations.some((operation) => keepsPrimary(cluster, operation))) {
+    const isUp = primary !== undefined && toneOf(primary) === "ok";
+    return { tone: isUp ? "warning" : "critical", label: "confirming the primary", detail };
+  }
   if (running("failover", "revocation")) return { tone: "critical", label: "failing over", detail };
   if (cluster.standstill) return { tone: "critical", label: "failover blocked", detail: cluster.standstill.sentence };
   if (running("switchover")) return { tone: "warning", label: "switching over", detail };
@@ -63,10 +71,4 @@ export function troubleFirst(clusters: Cluster[], risks: Risk[]): FleetEntry[] {
   return clusters
     .map((cluster) => ({ cluster, health: healthOf(cluster), risk: riskOf.get(cluster.name) }))
     .sort((a, b) => rank(a) - rank(b) || byName(a.cluster.name, b.cluster.name));
-}
-
-/** Whether every word of `search` is in the cluster's health, or in the name or address of an instance. */
-export function matches({ cluster, health }: FleetEntry, search: string): boolean {
-  const text = [cluster.name, health.label, ...cluster.rows.flatMap((row) => [row.instance, row.host])].join(" ");
-  return search.split(/\s+/).every((word) => text.toLowerCase().includes(word.toLowerCase()));
 }

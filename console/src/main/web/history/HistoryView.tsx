@@ -53,9 +53,14 @@ export function HistoryView({ cluster }: { cluster: Cluster }) {
           aside={shown && <Badge tone={shown.sequence < last ? "warning" : "neutral"}>{dateTime(shown.at)}</Badge>}
         >
           <Loaded from={past}>
-            {({ state }) => (
+            {({ state, sequence }) => (
               <>
-                <Topology nodes={pastNodes(state)} />
+                <Topology
+                  nodes={pastNodes(
+                    state,
+                    incidents.data?.filter(({ id }) => id <= sequence),
+                  )}
+                />
                 <p className="muted">
                   Timeline {state.leader?.timeline ?? "–"} · epoch {state.epoch}
                   {state.paused && " · paused"}

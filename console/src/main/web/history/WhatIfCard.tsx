@@ -1,3 +1,4 @@
+import { useState } from "react";
 import { clusterPath } from "../api/client";
 import { useResource } from "../api/resource";
 import type { Decision, Explanation, Incident, WhatIf } from "../api/types";
@@ -20,9 +21,16 @@ export function WhatIfCard({ cluster, incident, decisions }: Props) {
   const answer = useResource<Explanation>(path, { version: incident.last_sequence });
   const chosen = decisions.flatMap((decision) => decision.candidates).find(({ verdict }) => verdict === "chosen");
   const examples = ["pg_rpo=64KB", "pg_rto=60", ...(chosen ? [`${chosen.instance}.nofailover=true`] : [])];
-  const submit = (event: React.FormEvent<HTMLFormElement>) => {
+  // What is being typed. It gives way when an example or a link changes the settings.
+  const [draft, setDraft] = useState<{ text: string; over: string }>();
+  const text = draft?.over === changes ? draft.text : changes;
+  const evaluate = (settings: string) => {
+    setDraft(undefined);
+    setQuery({ what_if: settings });
+  };
+  const submit = (event: React.FormEvent) => {
     event.preventDefault();
-    setQuery({ what_if: String(new FormData(event.currentTarget).get("changes")).trim() });
+    evaluate(text.trim());
   };
   return (
     <Card title="What if">
@@ -30,13 +38,19 @@ export function WhatIfCard({ cluster, incident, decisions }: Props) {
       <form className="row bottom" onSubmit={submit}>
         <label className="grow">
           Settings, separated by commas
-          <input key={changes} name="changes" defaultValue={changes} spellCheck={false} autoComplete="off" />
+          <input
+            value={text}
+            spellCheck={false}
+            autoComplete="off"
+            autoCapitalize="none"
+            onChange={(event) => setDraft({ text: event.target.value, over: changes })}
+          />
         </label>
         <button className="primary">Evaluate</button>
       </form>
       <div className="row">
         {examples.map((example) => (
-          <button key={example} className="mono" onClick={() => setQuery({ what_if: example })}>
+          <button key={example} className="mono" onClick={() => evaluate(example)}>
             {example}
           </button>
         ))}
@@ -51,6 +65,9 @@ export function WhatIfCard({ cluster, incident, decisions }: Props) {
 function Result({ whatIf }: { whatIf: WhatIf }) {
   return (
     <>
+      <p>
+        With <code>{whatIf.changes.join(", ")}</code>:
+      </p>
       <Notice tone={RESULTS[whatIf.result]}>{capitalized(whatIf.summary)}</Notice>
       {whatIf.decisions.map((rerun, index) => (
         <div key={index} className="decision stack tight">

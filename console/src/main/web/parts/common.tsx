@@ -40,9 +40,11 @@ export function Figure({ label, note, children }: { label: string; note?: ReactN
   );
 }
 
+/** On a narrow screen, phone.css writes the names of the first twelve columns above their cells. */
 export function Table({ columns, children }: { columns: string[]; children: ReactNode }) {
+  const names = Object.fromEntries(columns.map((name, index) => [`--column-${index + 1}`, JSON.stringify(name)]));
   return (
-    <table>
+    <table className="table" style={names}>
       <thead>
         <tr>
           {columns.map((column) => (

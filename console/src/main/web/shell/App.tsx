@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from "react";
+import { CommandNotices } from "../actions/CommandNotices";
 import { type ApiError, forgetToken, hasToken, session } from "../api/client";
 import { useResource } from "../api/resource";
 import type { Caller } from "../api/types";
@@ -64,6 +65,7 @@ function SignedIn({ onSignIn }: { onSignIn: () => void }) {
         {whoami.data ? (
           <CallerContext value={whoami.data}>
             <Page segments={segments} />
+            <CommandNotices />
           </CallerContext>
         ) : (
           <Loading error={whoami.error} />
