@@ -1,6 +1,7 @@
 package io.matriarch.agent.rejoin;
 
 import io.matriarch.agent.directory.ControlFile;
+import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.agent.wal.Quarantine;
 import io.matriarch.agent.wal.RewindFilter;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -25,6 +27,9 @@ public final class RewindWal implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RewindWal.class);
     private static final int PART_BYTES = 1 << 20;
+
+    /** Its pg_rewind keeps a segment before the divergence that both servers have, even a damaged one. So the agent copies those. */
+    private static final int FIRST_SKIPPING_COMMON_WAL = 19;
 
     private final Path data;
     private final Path wal;
@@ -110,6 +115,7 @@ public final class RewindWal implements AutoCloseable {
      */
     public void reuse(UpstreamSession leader, ControlFile control) throws IOException {
         var first = forkSegment;
+        var common = new ArrayList<String>();
         for (var name : leader.segmentsBefore(withoutTimeline(forkSegment))) {
             if (WalFiles.segmentOf(name, segmentBytes).orElseThrow() >= first) {
                 continue; // a later timeline has that segment too
@@ -118,6 +124,7 @@ public final class RewindWal implements AutoCloseable {
                 break;
             }
             first--;
+            common.add(name);
         }
         var surveyed =
                 Math.min(forkSegment, WalFiles.recoveryStart(data, control).value() / segmentBytes + 1);
@@ -125,6 +132,13 @@ public final class RewindWal implements AutoCloseable {
                 ? first
                 : Math.max(first, surveyed);
         LOG.info("{} WAL segments before the divergence need no copy", forkSegment - reusedFrom);
+        if (DataLayout.majorVersion(data).orElse(0) >= FIRST_SKIPPING_COMMON_WAL) {
+            for (var name : common.subList(Math.toIntExact(forkSegment - reusedFrom), common.size())) {
+                if (!fetch(leader, name)) {
+                    return;
+                }
+            }
+        }
     }
 
     /** pg_rewind truncates a file that it is going to copy, and with it the link. */
