@@ -169,8 +169,8 @@ class DependenciesIT {
             assertThat(ServerErrors.needRestart(standby.report())).isFalse();
             standby.execute("SELECT pg_wal_replay_resume()");
             for (var name : names) {
-                standby.execute("ALTER SYSTEM SET %s = 105".formatted(name));
-                primary.execute("ALTER SYSTEM SET %s = 110".formatted(name));
+                standby.execute("ALTER SYSTEM SET %s = 135".formatted(name));
+                primary.execute("ALTER SYSTEM SET %s = 140".formatted(name));
             }
             primary.execute(
                     "ALTER SYSTEM SET port = 1",
@@ -183,7 +183,7 @@ class DependenciesIT {
             restartStandby(herd);
             assertThat(names)
                     .allSatisfy(
-                            name -> assertThat(standby.query("SHOW " + name)).isEqualTo("110"));
+                            name -> assertThat(standby.query("SHOW " + name)).isEqualTo("140"));
             assertThat(names).allMatch(primary.report().parameters().orElseThrow()::keepsOverride);
 
             standby.execute("ALTER SYSTEM SET max_connections = 50");
