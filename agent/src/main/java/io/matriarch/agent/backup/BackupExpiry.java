@@ -27,12 +27,6 @@ public final class BackupExpiry {
     /** The orchestrator repeats a hold; this covers its restart. */
     private static final Duration HOLD = Duration.ofMinutes(30);
 
-    /**
-     * After a major upgrade or its rollback, this many full backups expire nothing. The operation takes one, and the
-     * agent may have asked for one too.
-     */
-    private static final int FIRST_FULL_BACKUPS = 2;
-
     /** Reads the repository again, because it can be taken over during a backup or a hold. */
     public interface OwnerCheck {
         boolean stillOwns() throws IOException;
@@ -130,7 +124,7 @@ public final class BackupExpiry {
                 && own.stream()
                                 .filter(stored -> isFull(stored) && stored.sound())
                                 .count()
-                        <= FIRST_FULL_BACKUPS;
+                        <= Retention.FIRST_FULL_BACKUPS;
     }
 
     private static boolean isFull(SystemArchive.StoredBackup stored) {

@@ -56,6 +56,11 @@ public final class ClusterDecider {
         }
 
         @Override
+        public List<Operation> running(DecisionContext context) {
+            return RunningOperations.in(context);
+        }
+
+        @Override
         public List<Operation> meantBy(DecisionContext context, ClusterCommand.Abort abort) {
             return RunningOperations.meantBy(abort, context);
         }

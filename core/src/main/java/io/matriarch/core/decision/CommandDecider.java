@@ -26,6 +26,8 @@ public interface CommandDecider {
      */
     Optional<Refusal> refusal(DecisionContext context, Requested requested, Predicate<Operation> counts);
 
+    List<Operation> running(DecisionContext context);
+
     /** The running operations that {@code abort} may mean. */
     List<Operation> meantBy(DecisionContext context, ClusterCommand.Abort abort);
 

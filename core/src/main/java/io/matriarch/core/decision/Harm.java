@@ -17,6 +17,8 @@ public record Harm(Kind kind, String subject, String sentence) {
     public enum Kind {
         STOPS_CLUSTER,
         STOPS_COMMITS,
+        ENDS_TRANSACTIONS,
+        ENDS_OPERATION,
         REBOOTS_HOST,
         TAKES_STANZA,
         DESTROYS_DATA

@@ -44,10 +44,15 @@ public record Plan(
                 .build();
     }
 
-    /** Refuses a plan with a harm whose id is not among {@code agreed}. */
+    /**
+     * Refuses a plan with a harm whose id is not among {@code agreed}. Transactions begin while an operator reads the
+     * question, so they refuse only a plan to none of whose harms the caller has agreed.
+     */
     public Optional<Refusal> beyond(List<String> agreed) {
+        var isConfirmed = harms.stream().anyMatch(harm -> agreed.contains(harm.id(cluster)));
         var others = harms.stream()
                 .filter(harm -> !agreed.contains(harm.id(cluster)))
+                .filter(harm -> !isConfirmed || harm.kind() != Harm.Kind.ENDS_TRANSACTIONS)
                 .map(Harm::sentence)
                 .toList();
         return others.isEmpty() ? Optional.empty() : Optional.of(new Refusal.PlanChanged(others));

@@ -2,22 +2,28 @@ package io.matriarch.core.plan;
 
 import io.matriarch.core.catalog.CatalogPlans;
 import io.matriarch.core.decision.Harm;
+import io.matriarch.core.drain.DrainWarnings;
+import io.matriarch.core.failover.Assessment;
+import io.matriarch.core.failover.FailoverDecision;
+import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.core.site.SiteDestructions;
 import io.matriarch.core.text.Amounts;
 import io.matriarch.core.upgrade.UpgradeRollback;
-import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
+import io.matriarch.protocol.event.SiteEvents.SiteRoleChanged;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeStarted;
 import io.matriarch.protocol.evidence.PossibleLoss;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
-import io.matriarch.protocol.id.Lsn;
+import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.site.SiteRequest;
+import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.upgrade.MajorUpgrade;
@@ -25,7 +31,6 @@ import io.matriarch.protocol.upgrade.UpgradePhase;
 import io.matriarch.protocol.upgrade.UpgradePlan;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.wal.Destruction;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -47,29 +52,45 @@ record DataEffects(PlanDraft plan) {
                                 .formatted(old.orElse(started.to()), Amounts.loss(loss))));
     }
 
-    /** The most advanced standby is known only after they have detached. */
     void detach(RevocationStarted started) {
+        detach(started.from(), started.epoch(), started.standbys());
+    }
+
+    /** The most advanced standby is certain only after they have detached. */
+    private void detach(InstanceId primary, Epoch epoch, StandbyRecord standbys) {
+        var successor = new Successors(plan).ofDetachment(primary, epoch, standbys);
         plan.step(
                 "detach the synchronous standbys from %s, and promote %s",
-                started.from(),
-                started.candidate()
+                primary,
+                successor
                         .map("%s, unless another then has more WAL"::formatted)
-                        .orElse("the most advanced one"));
-        var candidates = plan.before.members(id -> NeededStandbys.runs(plan.before, id)
-                && HostEligibility.of(plan.state(), id).asCandidate().mayBePromoted());
-        var mostAdvanced = candidates.stream()
-                .max(Comparator.comparing(id -> plan.before
-                        .observed()
-                        .node(id)
-                        .position()
-                        .map(Lsn::value)
-                        .orElse(0L)));
-        started.candidate().or(() -> mostAdvanced).ifPresent(plan::promote);
-        lose(started.from(), candidates);
+                        .orElse("the most advanced one, if enough of them detach"));
+        successor.ifPresent(plan::promote);
+        lose(
+                primary,
+                plan.before.members(id -> NeededStandbys.runs(plan.before, id)
+                        && HostEligibility.of(plan.state(), id).asCandidate().mayBePromoted()));
+    }
+
+    /** The failover that only the pause has held back. */
+    void resumeFailover() {
+        var before = plan.before;
+        switch (FailoverPolicy.assess(plan.after(), before.observed(), before.now())) {
+            case Assessment.Promote choice ->
+                failover(new FailoverDecision(plan.after(), before.observed(), before.now())
+                        .automatic(before.ids().next(), choice));
+            case Assessment.Detach choice ->
+                detach(
+                        plan.state().leader().orElseThrow().instance(),
+                        before.observed().nextAfter(plan.state().epoch()),
+                        choice.standbys().record());
+            case Assessment.Nothing _, Assessment.Wait _, Assessment.Refuse _, Assessment.RestartLeader _ -> {}
+        }
     }
 
     private void lose(InstanceId primary, List<InstanceId> candidates) {
         plan.clients("connections to %s are closed, and writes go on at the new primary", primary);
+        sessions().close(primary);
         if (plan.state().suspicion().isPresent()) {
             plan.stopsForGood(primary);
         } else {
@@ -93,16 +114,6 @@ record DataEffects(PlanDraft plan) {
                 .flatMap(server -> server.userSlots().ready().stream());
     }
 
-    void backup(ClusterCommand.Backup command) {
-        command.takeover()
-                .ifPresent(_ -> plan.harm(
-                        Harm.Kind.TAKES_STANZA,
-                        plan.state().name(),
-                        "takes the stanza over: any other cluster that archives there stops archiving"));
-        plan.events(InstanceTaskStarted.class)
-                .forEach(task -> plan.step("run the %s on %s", task.kind().word(), task.instance()));
-    }
-
     void restore() {
         var state = plan.state();
         var task = plan.events(InstanceTaskStarted.class).findFirst().orElseThrow();
@@ -112,6 +123,7 @@ record DataEffects(PlanDraft plan) {
                 "restore to %s in another directory on %s, and make that the primary",
                 asked.sentence(), task.instance());
         plan.clients("the cluster serves during the recovery; then every connection is closed");
+        sessions().closeAll();
         if (plan.before.observed().key() instanceof LeaderKey.Unknown) {
             plan.warn("etcd is unreachable, and the restored data are used only once it answers");
         }
@@ -167,12 +179,18 @@ record DataEffects(PlanDraft plan) {
         plan.step(
                 "check every member, and rehearse the upgrade to PostgreSQL %d on %s", upgrade.to(), upgrade.primary());
         plan.clients("DDL waits while the rehearsal reads the schema");
-        if (!upgrade.dryRun()) {
+        if (upgrade.dryRun()) {
+            plan.before
+                    .members(_ -> true)
+                    .forEach(id -> DrainWarnings.beforeStopOf(plan.before, id).ifPresent(plan::warn));
+            DrainWarnings.withBlockedReplay(plan.before)
+                    .forEach(id -> plan.warn(DrainWarnings.ofBlockedReplay(plan.before, id)));
+        } else {
             plan.step(
                     "stop the cluster, run pg_upgrade, and start every member%s on the new version",
                     upgrade.fallback().map(" except %s"::formatted).orElse(""));
             plan.clients("PgBouncer holds its clients while the cluster is stopped, and other connections are closed");
-            plan.endSessionsOfPrimary();
+            plan.before.members(_ -> true).forEach(sessions()::drain);
             plan.harm(
                     Harm.Kind.STOPS_CLUSTER,
                     plan.state().name(),
@@ -191,7 +209,10 @@ record DataEffects(PlanDraft plan) {
                 .anyMatch(advanced -> advanced.phase() == UpgradePhase.ROLLING_BACK)) {
             var running = plan.state().majorUpgrade().orElseThrow();
             var upgrade = running.plan();
-            plan.clients("every connection is closed, and writes go on at the fallback");
+            plan.clients(
+                    "every connection is closed, and writes go on at the fallback%s",
+                    upgrade.fallback().map(" %s"::formatted).orElse(""));
+            sessions().closeAll();
             plan.destroy(Destruction.Kind.WAL, "%s", new UpgradeRollback(plan.before, running).loss());
             directories(
                     upgrade.fallback(),
@@ -215,7 +236,7 @@ record DataEffects(PlanDraft plan) {
                 });
         if (request instanceof SiteRequest.Demote demote && !events.isEmpty()) {
             plan.clients("writes pause until the other site is promoted, and connections to the primary are closed");
-            plan.endSessionsOfPrimary();
+            sessions().drainPrimary();
             if (!demote.coordinated()) {
                 plan.harm(
                         Harm.Kind.STOPS_COMMITS,
@@ -223,9 +244,22 @@ record DataEffects(PlanDraft plan) {
                         "no site is writable until the other one takes the token or refuses it");
             }
         }
+        if (plan.events(SiteRoleChanged.class)
+                .anyMatch(changed -> changed.record().role() == SiteRole.FENCED)) {
+            plan.clients("writes stop at this site, and connections to the primary are closed");
+            plan.state().leader().ifPresent(leader -> sessions().close(leader.instance()));
+        }
+        if (request instanceof SiteRequest.Rejoin && !events.isEmpty()) {
+            plan.clients("connections to each member that is rewound are closed");
+            sessions().closeAll();
+        }
         SiteDestructions.of(plan.before, request, events).forEach(plan::destroy);
         plan.protection(
                 "the standby site follows the writable one asynchronously; within a site, failover stays as it is");
+    }
+
+    private SessionEffects sessions() {
+        return new SessionEffects(plan);
     }
 
     private void directories(Optional<InstanceId> except, Function<InstanceId, String> fate) {

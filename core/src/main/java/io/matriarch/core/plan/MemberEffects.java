@@ -16,6 +16,7 @@ import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.rollout.RestartPlan;
 import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The plans of the commands that stop, restart or take away members. */
@@ -25,8 +26,7 @@ record MemberEffects(PlanDraft plan) {
     void switchover() {
         plan.events(SwitchoverStarted.class).forEach(started -> {
             plan.step("shut %s down, promote %s, and restart %1$s as a standby", started.from(), started.to());
-            switchoverClients();
-            plan.promote(started.to());
+            switchOver(Optional.of(started.to()));
         });
         plan.events(FailoverStarted.class).forEach(started -> {
             plan.step("let %s follow the upstream, and the other members follow it", started.to());
@@ -34,45 +34,61 @@ record MemberEffects(PlanDraft plan) {
         });
     }
 
-    private void switchoverClients() {
+    /** @param successor empty if the ranking has none now */
+    @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // the result of a forecast
+    private void switchOver(Optional<InstanceId> successor) {
         plan.clients(
-                "writes pause for the switchover; PgBouncer holds its clients, and other connections to the primary are closed");
-        plan.endSessionsOfPrimary();
+                "writes pause for the switchover%s; PgBouncer holds its clients, and other connections to the primary are closed",
+                to(successor));
+        new SessionEffects(plan).drainPrimary();
+        successor.ifPresent(plan::promote);
+    }
+
+    @SuppressWarnings("OptionalUsedAsFieldOrParameterType") // the result of a forecast
+    private static String to(Optional<InstanceId> successor) {
+        return successor.map(" to %s"::formatted).orElse("");
     }
 
     void restart(InstanceId id) {
         plan.step("restart PostgreSQL on %s", id);
-        needsEtcd(id);
-        stop(id, "until it is back");
+        restartInPlace(id);
         plan.runsAfterwards(id);
     }
 
     void restart(RestartPlan restart) {
-        restart.standbys().forEach(id -> plan.step("restart the standby %s", id));
-        restart.primary()
-                .ifPresent(id ->
-                        plan.step(restart.inPlace() ? "restart the primary %s" : "switch over, and restart %s", id));
         restartInTurn(
                 Stream.concat(restart.standbys().stream(), restart.primary().stream())
                         .toList(),
                 restart.inPlace());
+        restart.standbys().forEach(id -> plan.step("restart the standby %s", id));
+        restart.primary()
+                .ifPresent(id -> plan.step(
+                        "%s",
+                        restart.inPlace()
+                                ? "restart the primary " + id
+                                : "switch over%s, and restart %s".formatted(to(plan.promoted()), id)));
     }
 
     /** @param inPlace whether no standby takes over from the primary first */
     void restartInTurn(List<InstanceId> members, boolean inPlace) {
         for (var id : members) {
             if (plan.state().isLedBy(id) && !inPlace) {
-                switchoverClients();
+                switchOver(new Successors(plan).ofRollout());
             } else {
-                needsEtcd(id);
-                stop(id, "until it is back");
+                restartInPlace(id);
             }
         }
     }
 
+    private void restartInPlace(InstanceId id) {
+        needsEtcd(id);
+        drainAndStop(id, "until it is back");
+        plan.restart(id);
+    }
+
     void reinit(InstanceId id) {
         plan.step("stop %s, clone it from the primary, and start it", id);
-        stop(id, "until its clone streams");
+        stopAtOnce(id, "until its clone streams");
         plan.state()
                 .suspicion()
                 .ifPresent(_ -> plan.warn(
@@ -99,7 +115,7 @@ record MemberEffects(PlanDraft plan) {
 
     void remove(InstanceId id, boolean deleteData) {
         plan.step("stop PostgreSQL and the agent of %s, and %s its data", id, deleteData ? "delete" : "keep");
-        stop(id, "until another standby streams");
+        stopAtOnce(id, "until another standby streams");
         leave(id);
         if (deleteData) {
             delete(id);
@@ -115,6 +131,7 @@ record MemberEffects(PlanDraft plan) {
                     "stop PostgreSQL and the agents of %s, and %s their data",
                     MemberNames.names(all), removal.deleteData() ? "delete" : "keep");
             plan.clients("every connection is closed, and no new one is accepted");
+            new SessionEffects(plan).closeAll();
             plan.harm(Harm.Kind.STOPS_CLUSTER, name, "stops the whole cluster " + name);
             all.stream().filter(_ -> removal.deleteData()).forEach(this::delete);
             var unreachable =
@@ -139,22 +156,21 @@ record MemberEffects(PlanDraft plan) {
                 !other.equals(id) && state.instance(other).orElseThrow().spec().mayBePromoted());
         if (!state.isLedBy(id)) {
             plan.step("take %s out of the services and the synchronous set, and stop it", id);
-            stop(id, until);
+            drainAndStop(id, until);
         } else if (successors.isEmpty()) {
             plan.step("leave the primary %s running, because no other member can take over", id);
             if (reboots) {
-                stop(id, until);
+                stopAtOnce(id, until);
             }
         } else {
-            plan.step("switch over, and stop %s", id);
-            switchoverClients();
-            var streaming = plan.before.members(other -> NeededStandbys.streams(plan.before, other));
-            successors.stream().filter(streaming::contains).findFirst().ifPresent(next -> {
-                plan.promote(next);
-                if (NeededStandbys.isLast(plan.before, next)) {
-                    plan.harm(Harm.Kind.STOPS_COMMITS, id, "commits wait for %s %s".formatted(id, until));
-                }
-            });
+            var successor = new Successors(plan).ofSwitchover();
+            plan.step("switch over%s, and stop %s", to(successor), id);
+            switchOver(successor);
+            if (successor
+                    .filter(next -> NeededStandbys.isLast(plan.before, next))
+                    .isPresent()) {
+                plan.harm(Harm.Kind.STOPS_COMMITS, id, "commits wait for %s %s".formatted(id, until));
+            }
         }
         order.job()
                 .ifPresent(job -> plan.step(
@@ -176,7 +192,12 @@ record MemberEffects(PlanDraft plan) {
 
     void replace(InstanceId id, HostRequest.Replace request) {
         plan.step("clone %s on %s", request.successor(), request.address());
-        plan.step("once that streams, drain %s and remove it; its data stay on its host", id);
+        var successor = Optional.of(id)
+                .filter(plan.state()::isLedBy)
+                .map(_ -> new Successors(plan).ofReplacement(request.successor()));
+        plan.step(
+                "once that streams, %sdrain %s and remove it; its data stay on its host",
+                successor.map("switch over to %s, "::formatted).orElse(""), id);
         if (plan.state().majorUpgrade().isPresent()
                 || !plan.state()
                         .instance(id)
@@ -188,11 +209,11 @@ record MemberEffects(PlanDraft plan) {
                     "after the clone, the replacement waits until no major upgrade is open and %s has no check, drill or branch"
                             .formatted(id));
         }
-        if (plan.state().isLedBy(id)) {
-            switchoverClients();
-            plan.promote(request.successor());
+        if (successor.isPresent()) {
+            switchOver(successor);
         } else {
             plan.clients("connections to %s are closed", id);
+            new SessionEffects(plan).drain(id);
         }
         leave(id);
     }
@@ -203,9 +224,18 @@ record MemberEffects(PlanDraft plan) {
         }
     }
 
+    private void drainAndStop(InstanceId id, String until) {
+        stop(id, until);
+        new SessionEffects(plan).drain(id);
+    }
+
+    private void stopAtOnce(InstanceId id, String until) {
+        stop(id, until);
+        new SessionEffects(plan).close(id);
+    }
+
     private void stop(InstanceId id, String until) {
         plan.clients("connections to %s are closed", id);
-        plan.endSessions(id);
         if (plan.state().isLedBy(id) && !plan.state().isStandby()) {
             plan.harm(Harm.Kind.STOPS_COMMITS, id, "%s is the primary, so nothing is written %s".formatted(id, until));
         } else if (NeededStandbys.isLast(plan.before, id)) {
@@ -218,7 +248,14 @@ record MemberEffects(PlanDraft plan) {
 
     /** A repository on the host's own disks leaves with it. Without a report it may hold backups. */
     private void leave(InstanceId id) {
-        plan.stopsForGood(id);
+        plan.remove(id);
+        plan.state()
+                .majorUpgrade()
+                .filter(upgrade -> upgrade.phase().mayRollBack()
+                        && upgrade.plan().fallback().equals(Optional.of(id)))
+                .ifPresent(
+                        _ -> plan.warn("%s is the fallback of the major upgrade, which cannot be rolled back without it"
+                                .formatted(id)));
         var isLocal = plan.state()
                 .settings()
                 .sidecars()

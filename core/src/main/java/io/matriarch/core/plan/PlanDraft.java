@@ -3,7 +3,6 @@ package io.matriarch.core.plan;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Harm;
 import io.matriarch.core.decision.Plan;
-import io.matriarch.core.drain.DrainWarnings;
 import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
@@ -33,7 +32,10 @@ final class PlanDraft {
     private final List<Harm> harms = new ArrayList<>();
     private final ClusterState after;
     private final SortedSet<InstanceId> running = new TreeSet<>();
-    private Optional<InstanceId> primary;
+    private final SortedSet<InstanceId> restarted = new TreeSet<>();
+    private final SortedSet<InstanceId> removed = new TreeSet<>();
+    private final Optional<InstanceId> primary;
+    private Optional<InstanceId> promoted = Optional.empty();
     private List<String> protection = List.of();
 
     PlanDraft(DecisionContext before, List<ClusterEvent> events) {
@@ -55,16 +57,23 @@ final class PlanDraft {
         return events.stream().filter(type::isInstance).map(type::cast);
     }
 
-    /** Adds the plan of what the command does later. */
+    /** Adds the plan of a scheduled command. That waits for running operations, and will meet other transactions. */
     void include(Plan later) {
         steps.addAll(later.steps());
         clients.addAll(later.clients());
-        harms.addAll(later.harms());
+        later.harms().stream()
+                .filter(harm -> harm.kind() != Harm.Kind.ENDS_TRANSACTIONS && harm.kind() != Harm.Kind.ENDS_OPERATION)
+                .forEach(harms::add);
         protection = later.protection();
     }
 
     ClusterState state() {
         return before.state();
+    }
+
+    /** The state once the command's own events are recorded. */
+    ClusterState after() {
+        return after;
     }
 
     void step(String format, Object... values) {
@@ -73,17 +82,6 @@ final class PlanDraft {
 
     void clients(String format, Object... values) {
         clients.add(format.formatted(values));
-    }
-
-    /** The server of {@code id} is drained and stopped. */
-    void endSessions(InstanceId id) {
-        DrainWarnings.endedSessions(before, id)
-                .filter(line -> !clients.contains(line))
-                .ifPresent(clients::add);
-    }
-
-    void endSessionsOfPrimary() {
-        state().leader().map(Leadership::instance).ifPresent(this::endSessions);
     }
 
     void warn(String sentence) {
@@ -119,7 +117,33 @@ final class PlanDraft {
     }
 
     void promote(InstanceId id) {
-        primary = Optional.of(id);
+        promoted = Optional.of(id);
+    }
+
+    /** The primary of the new epoch that the command leads to, which can be the present one. */
+    Optional<InstanceId> promoted() {
+        return promoted;
+    }
+
+    boolean replacesPrimary() {
+        return promoted.filter(id -> !state().isLedBy(id)).isPresent();
+    }
+
+    void restart(InstanceId id) {
+        restarted.add(id);
+    }
+
+    boolean restarts(InstanceId id) {
+        return restarted.contains(id);
+    }
+
+    void remove(InstanceId id) {
+        removed.add(id);
+        stopsForGood(id);
+    }
+
+    boolean removes(InstanceId id) {
+        return removed.contains(id);
     }
 
     /** Replaces the protection that would follow from the members that run afterwards. */
@@ -141,7 +165,9 @@ final class PlanDraft {
     }
 
     Plan plan(String command) {
-        var next = primary.filter(_ -> protection.isEmpty()).map(leader -> protectionOf(after, leader, running));
+        var next = promoted.or(() -> primary)
+                .filter(_ -> protection.isEmpty())
+                .map(leader -> protectionOf(after, leader, running));
         var left = next.map(it -> it.sentences(before.observed())).orElse(protection);
         var quorumChange = state().leader()
                 .map(leader -> protectionOf(state(), leader.instance(), runningBefore()))
@@ -150,10 +176,12 @@ final class PlanDraft {
                 state().name(),
                 command,
                 List.copyOf(steps),
-                List.copyOf(clients),
+                clients.stream().distinct().toList(),
                 List.copyOf(destroys),
                 left,
-                Stream.concat(warnings.stream(), quorumChange.stream()).toList(),
+                Stream.concat(warnings.stream(), quorumChange.stream())
+                        .distinct()
+                        .toList(),
                 List.copyOf(harms));
     }
 }

@@ -1,18 +1,17 @@
 package io.matriarch.core.plan;
 
 import io.matriarch.core.catalog.CatalogPlans;
-import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.CommandDecider;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Plan;
-import io.matriarch.core.drain.DrainWarnings;
 import io.matriarch.core.replication.CommitWarning;
-import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.rollout.MaintenanceDecider;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
+import io.matriarch.protocol.event.FailoverEvents.PromotionStarted;
 import io.matriarch.protocol.event.FailoverEvents.RevocationStarted;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
@@ -24,11 +23,11 @@ import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.ParameterChange;
 import io.matriarch.protocol.state.ClusterState;
-import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.wal.Destruction;
 import java.util.List;
 import java.util.Optional;
@@ -62,8 +61,8 @@ public final class Planner {
             CommandDecider decider, DecisionContext before, ClusterCommand command, List<ClusterEvent> events) {
         var plan = new PlanDraft(before, events);
         CommitWarning.ofEvents(before.state(), events).ifPresent(plan::warn);
-        DrainWarnings.of(before, events).forEach(plan::warn);
         new Planner(decider, plan).describe(command, events);
+        new EndedOperations(decider, plan, command).describe();
         return plan.plan(command.word());
     }
 
@@ -76,14 +75,13 @@ public final class Planner {
             List<InstanceId> restarted) {
         var plan = new PlanDraft(before, events);
         var state = before.state();
-        var hasSuccessor = !before.members(id -> NeededStandbys.streams(before, id)
-                        && HostEligibility.of(state, id).asSynchronous().mayBePromoted())
-                .isEmpty();
+        var hasSuccessor = !new Successors(plan).rolloutCandidates().isEmpty();
         var planner = new Planner(decider, plan);
         planner.apply();
         planner.members.restartInTurn(
                 restarted,
                 !hasSuccessor || mayLower(state.settings(), command.spec().settings()));
+        new EndedOperations(decider, plan, command).describe();
         return plan.plan(command.word());
     }
 
@@ -114,11 +112,7 @@ public final class Planner {
             case ClusterCommand.Adopt _, ClusterCommand.Release _ -> handover();
             case ClusterCommand.Switchover _ -> members.switchover();
             case ClusterCommand.Failover _ -> failover();
-            case ClusterCommand.Pause c ->
-                plan.step(
-                        c.handsOff().orElse(false)
-                                ? "suspend automatic failover, and stop the agents from starting or reconfiguring PostgreSQL"
-                                : "suspend automatic failover");
+            case ClusterCommand.Pause c -> pause(c);
             case ClusterCommand.Resume _ -> resume();
             case ClusterCommand.Restart c -> members.restart(c.instance());
             case ClusterCommand.Reinit c -> members.reinit(c.instance());
@@ -130,7 +124,7 @@ public final class Planner {
             case ClusterCommand.AbortRestart _ -> plan.step("end the rolling restart after its current step");
             case ClusterCommand.Unsupported c -> plan.step("record that %s is refused", c.name());
             case ClusterCommand.UpgradeMajor c -> data.upgrade(c.request());
-            case ClusterCommand.Backup c -> data.backup(c);
+            case ClusterCommand.Backup c -> new BackupEffects(plan).backup(c);
             case ClusterCommand.Restore _ -> data.restore();
             case ClusterCommand.Rotate _ -> {
                 plan.step("give new system passwords to every agent, then set them on the primary");
@@ -158,8 +152,15 @@ public final class Planner {
     private void apply() {
         plan.events(CatalogChangeOrdered.class)
                 .flatMap(ordered -> ordered.order().drops().stream())
-                .map(CatalogPlans::destruction)
-                .forEach(plan::destroy);
+                .forEach(dropped -> {
+                    plan.destroy(CatalogPlans.destruction(dropped));
+                    if (dropped.kind() == CatalogObject.Kind.DATABASE || dropped.kind() == CatalogObject.Kind.ROLE) {
+                        plan.clients(
+                                "the sessions of %s are terminated",
+                                dropped.withoutOid().describe());
+                    }
+                });
+        plan.events(PromotionStarted.class).map(PromotionStarted::leader).forEach(plan::promote);
     }
 
     private void handover() {
@@ -193,10 +194,22 @@ public final class Planner {
         }
     }
 
+    private void pause(ClusterCommand.Pause command) {
+        plan.step(
+                command.handsOff().orElse(false)
+                        ? "suspend automatic failover, and stop the agents from starting or reconfiguring PostgreSQL"
+                        : "suspend automatic failover");
+        state.scheduled()
+                .forEach(schedule -> plan.warn("the scheduled %s does not run while the cluster is paused"
+                        .formatted(schedule.what().words())));
+    }
+
     private void resume() {
         plan.step("turn automatic failover on again");
-        state.suspicion()
-                .ifPresent(_ -> plan.warn("the primary is suspected to have failed, so a failover may start at once"));
+        if (state.suspicion().isPresent()) {
+            plan.warn("the primary is suspected to have failed, so a failover may start at once");
+            data.resumeFailover();
+        }
         handover();
     }
 
@@ -206,10 +219,7 @@ public final class Planner {
             plan.step(
                     "schedule a %s for %s",
                     command.what().words(), command.due().get());
-            var now = new ClusterCommand.Maintain(command.what());
-            if (decider.decide(plan.before, now) instanceof Decision.Accepted accepted) {
-                plan.include(of(decider, plan.before, now, accepted.events()));
-            }
+            whenDue(command.what());
         } else if (!events.isEmpty()) {
             switch (command.what()) {
                 case Maintenance.Switchover _ -> members.switchover();
@@ -223,6 +233,20 @@ public final class Planner {
         }
     }
 
+    /** What is in its way now may be gone by then, and must not hide what it does. */
+    private void whenDue(Maintenance what) {
+        switch (MaintenanceDecider.decide(plan.before, decider, what)) {
+            case Decision.Accepted accepted ->
+                plan.include(of(decider, plan.before, new ClusterCommand.Maintain(what), accepted.events()));
+            case Decision.Refused(var refusal) -> {
+                plan.warn("it would be refused now: " + refusal.sentence());
+                if (what instanceof Maintenance.Restart restart) {
+                    plan.include(of(decider, plan.before, new ClusterCommand.Restart(restart.instance()), List.of()));
+                }
+            }
+        }
+    }
+
     private void abort(ClusterCommand.Abort command) {
         decider.meantBy(plan.before, command)
                 .forEach(operation -> operation.endedBy(command).ifPresent(ending -> {
@@ -231,12 +255,6 @@ public final class Planner {
                         plan.loseCommits(
                                 operation.id() + " " + operation.progress().phase(),
                                 "what --force gives up: " + ending.loses());
-                    }
-                    if (operation.stage() == Admission.Stage.BRANCH) {
-                        plan.destroy(
-                                Destruction.Kind.DATA_DIRECTORY,
-                                "branch %s, with all that was written to it",
-                                operation.id());
                     }
                 }));
         members.removeAll();

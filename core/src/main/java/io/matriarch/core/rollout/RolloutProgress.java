@@ -274,16 +274,8 @@ public final class RolloutProgress {
         if (awaitsAdmissionBeside(leader.instance())) {
             return Optional.of(List.of());
         }
-        var successors = instances()
-                .filter(instance -> !state.isLedBy(instance.id())
-                        && new HostEligibility(state, instance).asSynchronous().mayBePromoted())
-                .map(InstanceState::id)
-                .filter(id -> Streaming.isConfirmed(state, observed, id))
-                .filter(this::isDone)
-                .sorted(Comparator.comparing(
-                                (InstanceId id) -> observed.node(id).position().orElse(Lsn.ZERO))
-                        .reversed())
-                .toList();
+        var successors =
+                successors(state, observed).stream().filter(this::isDone).toList();
         if (successors.isEmpty()
                 && rollout.restart().filter(plan -> !plan.inPlace()).isPresent()) {
             return Optional.of(await("no standby is ready to take over from %s".formatted(leader.instance())));
@@ -304,6 +296,19 @@ public final class RolloutProgress {
                 best.stream().allMatch(event -> promotesOneOf(successors, event))
                         ? best
                         : run(new ClusterCommand.Switchover(Optional.of(successors.getFirst())), reason));
+    }
+
+    /** The standbys to which a rollout may switch over once they have the parameters, the most advanced first. */
+    public static List<InstanceId> successors(ClusterState state, Observations observed) {
+        return state.instances().values().stream()
+                .filter(instance -> !state.isLedBy(instance.id())
+                        && new HostEligibility(state, instance).asSynchronous().mayBePromoted())
+                .map(InstanceState::id)
+                .filter(id -> Streaming.isConfirmed(state, observed, id))
+                .sorted(Comparator.comparing(
+                                (InstanceId id) -> observed.node(id).position().orElse(Lsn.ZERO))
+                        .reversed())
+                .toList();
     }
 
     private boolean isDone(InstanceId id) {

@@ -52,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /** The real decisions, with hosts that do at once what they are told. It can be copied, so that a test tries many futures of one moment. */
@@ -69,6 +70,7 @@ public final class ModelCluster {
     private Epoch taken = Epoch.NONE;
     private Optional<StoredStandbys> standbys = Optional.empty();
     private long counter;
+    private BiFunction<DecisionContext, AgentReport, AgentReport> reporting = (_, report) -> report;
 
     private ModelCluster() {}
 
@@ -108,11 +110,23 @@ public final class ModelCluster {
         copy.taken = taken;
         copy.standbys = standbys;
         copy.counter = counter;
+        copy.reporting = reporting;
         return copy;
     }
 
     public ClusterState state() {
         return state;
+    }
+
+    public DecisionContext context() {
+        return DecisionContext.preview(state, observed, now);
+    }
+
+    /** From now on every report passes through {@code change}, after those that were given earlier. */
+    public ModelCluster reporting(BiFunction<DecisionContext, AgentReport, AgentReport> change) {
+        var earlier = reporting;
+        reporting = (context, report) -> change.apply(context, earlier.apply(context, report));
+        return this;
     }
 
     public List<ClusterEvent> journal() {
@@ -363,7 +377,7 @@ public final class ModelCluster {
             report = report.withConditions(
                     Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
         }
-        observed = ReportIntake.add(state, observed, host.id, report, now);
+        observed = ReportIntake.add(state, observed, host.id, reporting.apply(context(), report), now);
     }
 
     private ParameterReport parameters() {

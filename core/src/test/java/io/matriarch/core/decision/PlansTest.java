@@ -13,6 +13,7 @@ import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
@@ -125,6 +126,76 @@ final class PlansTest {
                 Optional.of(scene.now().plusSeconds(60)),
                 false);
         assertThat(harms(scene, later)).containsExactly(Harm.Kind.STOPS_COMMITS);
+    }
+
+    private static Scene exporting(Scene scene, int seq) {
+        return scene.withClients(seq, new ClientsReport(List.of("pid 7 (export)"), Optional.empty()));
+    }
+
+    @Test
+    void aPlanSaysThatItTerminatesTheTransactionsForWhichItWaits() {
+        var scene = exporting(Scene.aCluster(), 1);
+        var switchover = new ClusterCommand.Switchover(Optional.empty());
+        var gentle = new CommandRequest(switchover, new CommandRequest.Options(false, false, true, Optional.empty()));
+
+        assertThat(plan(scene, switchover).warnings())
+                .singleElement()
+                .asString()
+                .contains("waits", "pid 7 (export)");
+        assertThat(plan(scene, switchover).harms())
+                .extracting(Harm::sentence)
+                .containsExactly("terminates the transactions on pg-test-1 that outlast the drain");
+        assertThat(plan(scene, gentle).harms()).isEmpty();
+        assertThat(plan(scene, gentle).clients()).anyMatch(line -> line.endsWith("aborts the operation"));
+        assertThat(plan(Scene.aCluster(), switchover).clients()).anyMatch(line -> line.endsWith("is terminated"));
+        assertThat(plan(exporting(Scene.aCluster(), 3), REMOVE_THIRD).harms())
+                .extracting(Harm::sentence)
+                .containsExactly("terminates the open transactions on pg-test-3 without waiting: pid 7 (export)");
+    }
+
+    @Test
+    void aNewTransactionRefusesOnlyACommandThatWasShownAsHarmless() {
+        var reinit = new ClusterCommand.Reinit(instance(3));
+        var busy = exporting(Scene.aCluster(), 3);
+
+        assertThat(refusal(busy, agreed(REMOVE_THIRD, plan(Scene.aCluster(), REMOVE_THIRD))))
+                .startsWith("plan-changed")
+                .contains("pid 7 (export)");
+        assertThat(plan(busy, agreed(reinit, plan(Scene.aCluster(), reinit))).harms())
+                .hasSize(2);
+    }
+
+    @Test
+    void aScheduledRestartNamesItsOwnHarmAndNotThatOfThisMoment() {
+        var scene = exporting(Scene.aCluster(), 1);
+        var later = new ClusterCommand.Maintain(
+                Maintenance.Restart.of(instance(1), false),
+                Optional.of(scene.now().plusSeconds(3600)),
+                false);
+
+        assertThat(harms(scene, later)).containsExactly(Harm.Kind.STOPS_COMMITS);
+
+        scene.commanded(new ClusterCommand.Restart(instance(1)));
+
+        assertThat(harms(scene, later)).containsExactly(Harm.Kind.STOPS_COMMITS);
+        assertThat(plan(scene, later).warnings()).singleElement().asString().startsWith("it would be refused now");
+    }
+
+    @Test
+    void aDropNamesTheSessionsThatItTerminates() {
+        var scene = Scene.aCluster();
+        var order = CatalogOrder.opened(
+                scene.now(),
+                CatalogOrder.Cause.APPLY,
+                List.of(new CatalogObject(CatalogObject.Kind.ROLE, "app", Optional.empty(), Optional.of(9L))));
+
+        assertThat(Planner.of(
+                                ClusterDecider.RULES,
+                                DecisionContext.preview(scene.state(), scene.observed(), scene.now()),
+                                new ClusterCommand.Apply(Scene.declaration()),
+                                List.of(new CatalogChangeOrdered(order, scene.now())))
+                        .clients())
+                .containsExactly("the sessions of role app are terminated");
     }
 
     @Test

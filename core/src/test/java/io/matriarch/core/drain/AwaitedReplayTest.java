@@ -3,12 +3,14 @@ package io.matriarch.core.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.AgentTasks;
+import io.matriarch.core.cluster.PlannedDecision;
 import io.matriarch.core.cluster.UpgradingAgents;
-import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Harm;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.core.upgrade.UpgradeOrders;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.drain.DrainOrder;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRedeclared;
@@ -84,10 +86,12 @@ class AwaitedReplayTest {
     void thePlanNamesTheReadersThatWouldBeEnded() {
         replay(2, Startup.RECOVERY_CONFLICT, REPORTING);
 
-        assertThat(DrainWarnings.of(context(), ((Decision.Accepted) scene.decide(SWITCHOVER)).events()))
-                .singleElement()
-                .asString()
-                .contains("WAL replay on pg-test-2", "pid 7 (report)");
+        var plan = PlannedDecision.of(context(), CommandRequest.of(SWITCHOVER))
+                .plan()
+                .orElseThrow();
+
+        assertThat(plan.warnings()).singleElement().asString().contains("WAL replay on pg-test-2", "pid 7 (report)");
+        assertThat(plan.harms()).extracting(Harm::subject).containsExactly("pg-test-2");
     }
 
     @Test

@@ -56,7 +56,7 @@ public sealed interface PlanStep {
                         "%s: DROP database %s with all its data, and terminate its sessions"
                                 .formatted(s.cluster(), s.drop().name());
                     case ROLE ->
-                        "%s: DROP role %s and terminate its sessions; its objects are reassigned to postgres"
+                        "%s: DROP role %s and terminate its sessions; its objects go to a new role without login, dropped_NAME_OID, or to postgres if it is a superuser"
                                 .formatted(s.cluster(), s.drop().name());
                 };
             case Restart s ->

@@ -185,7 +185,7 @@ public class ApplyPlanTest {
         assertThat(sentences(text, Map.of(ORDERS, before)))
                 .containsExactly(
                         "orders: DROP database old with all its data, and terminate its sessions",
-                        "orders: DROP role gone and terminate its sessions; its objects are reassigned to postgres");
+                        "orders: DROP role gone and terminate its sessions; its objects go to a new role without login, dropped_NAME_OID, or to postgres if it is a superuser");
 
         var spec = spec(text);
         var dropped = new ClusterSpec(ORDERS, spec.settings().datedAt(T0), spec.instances());

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * Which backups pgBackRest's {@code expire} deletes from one repository.
@@ -22,6 +23,12 @@ public record Retention(int full, boolean byDays, int diff, int archive) {
 
     /** The largest value that pgBackRest accepts. It stands for a retention that is not declared. */
     public static final int UNLIMITED = 9_999_999;
+
+    /**
+     * After a major upgrade or its rollback, this many full backups expire nothing. The operation takes one, and the
+     * agent may have asked for one too.
+     */
+    public static final int FIRST_FULL_BACKUPS = 2;
 
     private static final int MOST_DEPENDENTS_NAMED = 10;
 
@@ -79,30 +86,62 @@ public record Retention(int full, boolean byDays, int diff, int archive) {
         var isUsual = before.filter(old -> old.expired(sorted, added, now).containsAll(atOnce)
                         && old.expired(sorted, added + 1, now).containsAll(later))
                 .isPresent();
-        var destroyed = new ArrayList<Destruction>();
-        for (var label : isUsual ? List.<String>of() : later) {
-            if (label.endsWith("F") || !later.contains(fullOf(label))) {
-                destroyed.add(new Destruction(
-                        Destruction.Kind.BACKUP,
-                        "backup %s in %s%s, after the next %s"
-                                .formatted(
-                                        label,
-                                        repository,
-                                        dependents(label, sorted),
-                                        atOnce.contains(label) ? "backup" : "full backup")));
-            }
-        }
+        var destroyed = new ArrayList<>(named(
+                isUsual ? new TreeSet<>() : later,
+                repository,
+                sorted,
+                label -> atOnce.contains(label) ? ", after the next backup" : ", after the next full backup"));
         if (!sorted.isEmpty() && archive < before.map(Retention::archive).orElse(UNLIMITED)) {
-            destroyed.add(new Destruction(
-                    Destruction.Kind.WAL,
-                    "archived WAL in %s from before the last %d backups (retention_archive)"
-                            .formatted(repository, archive)));
+            destroyed.add(expiredWal(repository));
         }
         return destroyed;
     }
 
-    /** The full and differential ones among {@code backups} that expire once {@code added} more full backups exist. Their dependents go too. */
+    /** What is deleted once a backup of that type has joined {@code backups}, the oldest of which is first. */
+    public List<Destruction> destroysAfter(BackupType type, String repository, List<Stored> backups, Instant now) {
+        var isFull = type == BackupType.FULL;
+        var labels = expired(backups, isFull ? 1 : 0, type == BackupType.DIFF ? 1 : 0, now);
+        var destroyed = new ArrayList<>(named(labels, repository, backups, _ -> ""));
+        var keptFull = backups.stream()
+                .filter(one -> one.is("F") && !labels.contains(one.label()))
+                .count();
+        if (isFull && keptFull >= archive) {
+            destroyed.add(expiredWal(repository));
+        }
+        return destroyed;
+    }
+
+    /** Whether a backup of that type can expire another in a repository that has kept to this retention. */
+    public boolean mayExpireAfter(BackupType type) {
+        return (full < UNLIMITED && (byDays || type == BackupType.FULL))
+                || (diff < UNLIMITED && type != BackupType.INCR);
+    }
+
+    /** A dependent backup is named with the one that it needs. */
+    private static List<Destruction> named(
+            SortedSet<String> labels, String repository, List<Stored> backups, UnaryOperator<String> when) {
+        return labels.stream()
+                .filter(label -> label.endsWith("F") || !labels.contains(fullOf(label)))
+                .map(label -> new Destruction(
+                        Destruction.Kind.BACKUP,
+                        "backup %s in %s%s%s"
+                                .formatted(label, repository, dependents(label, backups), when.apply(label))))
+                .toList();
+    }
+
+    private Destruction expiredWal(String repository) {
+        return new Destruction(
+                Destruction.Kind.WAL,
+                "archived WAL in %s from before the last %d backups (retention_archive)"
+                        .formatted(repository, archive));
+    }
+
     private SortedSet<String> expired(List<Stored> backups, int added, Instant now) {
+        return expired(backups, added, 0, now);
+    }
+
+    /** The full and differential ones among {@code backups} that expire once that many more full and differential ones exist. Their dependents go too. */
+    private SortedSet<String> expired(List<Stored> backups, int added, int addedDiffs, Instant now) {
         var fulls = backups.stream().filter(one -> one.is("F")).toList();
         var limit = now.minus(Duration.ofDays(full));
         // By time, the newest backup that is too old stays, because the first retained day is restored from it.
@@ -113,7 +152,7 @@ public record Retention(int full, boolean byDays, int diff, int archive) {
         fulls.stream().limit(Math.max(0, surplus)).forEach(one -> labels.add(one.label()));
         var counted = backups.stream().filter(one -> one.is("FD")).toList();
         counted.stream()
-                .limit(Math.max(0, counted.size() + added - diff))
+                .limit(Math.max(0, counted.size() + added + addedDiffs - diff))
                 .filter(one -> one.is("D"))
                 .forEach(one -> labels.add(one.label()));
         return labels;
