@@ -44,6 +44,7 @@ public final class DrainWorker {
         private Deadline validUntil;
         private volatile Phase phase;
         private volatile List<String> awaited = List.of();
+        private volatile Optional<Duration> lasted = Optional.empty();
         private volatile boolean isOver;
 
         Run(DrainOrder order, Deadline validUntil) {
@@ -102,8 +103,8 @@ public final class DrainWorker {
      */
     public ClientsReport report(List<String> longTransactions) {
         var latest = current;
-        var progress =
-                Optional.ofNullable(latest).map(run -> new ClientsReport.Progress(run.order.operation(), run.phase));
+        var progress = Optional.ofNullable(latest)
+                .map(run -> new ClientsReport.Progress(run.order.operation(), run.phase, run.lasted));
         var awaited = latest == null || latest.isOver ? List.<String>of() : latest.awaited;
         return new ClientsReport(awaited.isEmpty() ? longTransactions : awaited, progress);
     }
@@ -151,6 +152,9 @@ public final class DrainWorker {
                     new DrainAttempts.Sample(
                             sql.ask(QUERY_TIMEOUT, OpenTransaction::all).toOptional(), pooled),
                     now);
+            if (tries.phase() != Phase.DRAINING) {
+                run.lasted = Optional.of(now);
+            }
             publish(run, tries.phase(), tries.awaited(), tries.holds());
             waiting.pause().pause(tries.holds() && pooled.orElse(0) == 0 ? WHILE_HELD : POLL_INTERVAL);
         }

@@ -89,7 +89,9 @@ final class DrainSystemIT {
 
             site.awaitStandbys();
             assertThat(site.run("switchover", site.name(), "--candidate", "pg-shop-1"))
-                    .containsPattern("outlasted the drain: pid \\d+ \\(export");
+                    .contains("terminates the transactions on pg-shop-2 that outlast the drain")
+                    .containsPattern("outlasted the drain: pid \\d+ \\(export")
+                    .containsPattern("after a drain of 3\\d");
             assertThat(connection.isValid(5)).isFalse();
         }
     }

@@ -80,6 +80,14 @@ public record Drain(DecisionContext context, OperationId operation, InstanceId i
                         .toList();
     }
 
+    /** How long it took; empty until it is over. */
+    public Optional<Duration> lasted() {
+        return clients()
+                .flatMap(ClientsReport::progress)
+                .filter(progress -> progress.operation().equals(operation))
+                .flatMap(ClientsReport.Progress::lasted);
+    }
+
     public boolean allowsStop() {
         return !isNeeded() || isIn(Phase.DRAINED) || isDecided(operation, true);
     }

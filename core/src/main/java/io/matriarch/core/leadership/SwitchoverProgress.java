@@ -115,7 +115,7 @@ final class SwitchoverProgress implements ChangeProgress {
                         : abort(change.from() + " cannot renew its lease in etcd");
             }
             var events = drain().then(
-                            List.of(new SwitchoverPrepared(change.operation(), change.from(), now)),
+                            List.of(new SwitchoverPrepared(change.operation(), change.from(), now, drain().lasted())),
                             why -> abort(why).events());
             return events.isEmpty() && !now.isBefore(deadline())
                     ? abort("the primary did not drain its clients in time")

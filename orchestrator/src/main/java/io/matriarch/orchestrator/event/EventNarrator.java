@@ -21,10 +21,12 @@ public final class EventNarrator {
 
     private final Map<InstanceId, Task> lastStarted = new TreeMap<>();
     private SiteTransition transition = SiteTransition.NONE;
+    private Reconfirmation reconfirmation = Reconfirmation.NONE;
 
     /** The sentence for the next event. A task whose start was not read is called "task". */
     public String sentence(ClusterEvent event) {
         transition = transition.after(event);
+        reconfirmation = reconfirmation.after(event);
         if (event instanceof InstanceTaskStarted e) {
             lastStarted.put(e.instance(), new Task(e.operation(), e.kind()));
         } else if (event instanceof LeaderRestartOrdered e) {
@@ -34,7 +36,10 @@ public final class EventNarrator {
         } else if (event instanceof InstanceTaskFailed e) {
             return EventSentences.failed(nameOf(e.instance(), e.operation()), e);
         }
-        return transition.sentence(event).orElseGet(() -> EventSentences.sentence(event));
+        return transition
+                .sentence(event)
+                .or(() -> reconfirmation.sentence(event))
+                .orElseGet(() -> EventSentences.sentence(event));
     }
 
     /** Whether the event that was read last has the type of a failover, but only changes the role of a site. */

@@ -208,7 +208,13 @@ public final class EventSentences {
                                 e.to(),
                                 e.epoch(),
                                 e.reason().map(why -> ": " + why).orElse(""));
-            case SwitchoverPrepared e -> "%s is being demoted".formatted(e.from());
+            case SwitchoverPrepared e ->
+                "%s is being demoted%s"
+                        .formatted(
+                                e.from(),
+                                e.drain()
+                                        .map(wait -> ", after a drain of " + Amounts.seconds(wait))
+                                        .orElse(""));
             case SwitchoverLeaderStopped e -> "%s has stopped; its WAL ends at %s".formatted(e.from(), e.endOfWal());
             case SwitchoverCompleted e ->
                 "switchover completed: %s is the leader, epoch %s, timeline %s; %s"
@@ -371,8 +377,13 @@ public final class EventSentences {
         }
         var all = phases.stream().map(PhaseDuration::duration).reduce(Duration.ZERO, Duration::plus);
         return phases.stream()
-                .map(phase -> "%s %s".formatted(word(phase.phase()), Amounts.seconds(phase.duration())))
+                .map(phase -> "%s %s".formatted(name(phase.phase()), Amounts.seconds(phase.duration())))
                 .collect(Collectors.joining(", ", "", ", total " + Amounts.seconds(all)));
+    }
+
+    /** The journal has one time for all that precedes the shutdown. Most of it can be the wait for a transaction. */
+    private static String name(PhaseDuration.Phase phase) {
+        return phase == PhaseDuration.Phase.CHECKPOINT ? "checkpoint and drain" : word(phase);
     }
 
     static String completed(String task, InstanceTaskCompleted e) {
@@ -395,10 +406,13 @@ public final class EventSentences {
         if (e.restored().isPresent()) {
             return "promoting %s from restored data, epoch %s: %s".formatted(e.to(), e.epoch(), e.reason());
         }
-        var from = e.from().map(leader -> "from %s ".formatted(leader)).orElse("");
         var loss = e.possibleLoss()
                 .map(possible -> "; possible loss: " + words(possible))
                 .orElse("");
+        if (Reconfirmation.isBegunBy(e)) {
+            return "%s stays the leader, and takes epoch %s: %s%s".formatted(e.to(), e.epoch(), e.reason(), loss);
+        }
+        var from = e.from().map(leader -> "from %s ".formatted(leader)).orElse("");
         return "failover %sto %s started, epoch %s: %s%s".formatted(from, e.to(), e.epoch(), e.reason(), loss);
     }
 

@@ -56,6 +56,7 @@ public record Explanation(
                 "promote",
                 "first-write",
                 "checkpoint",
+                "drain",
                 "stop"
             })
             String name,

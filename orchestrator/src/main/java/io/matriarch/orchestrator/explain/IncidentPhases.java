@@ -1,6 +1,7 @@
 package io.matriarch.orchestrator.explain;
 
 import io.matriarch.core.failover.FailoverDelay;
+import io.matriarch.orchestrator.event.Reconfirmation;
 import io.matriarch.protocol.event.FailoverEvents.FailoverAbandoned;
 import io.matriarch.protocol.event.FailoverEvents.FailoverDeferred;
 import io.matriarch.protocol.event.FailoverEvents.FailoverRefused;
@@ -23,6 +24,7 @@ import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
 import io.matriarch.protocol.event.UpgradeEvents.MajorUpgradeAdvanced;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +68,8 @@ final class IncidentPhases {
         var all = new ArrayList<Mark>();
         all.add(new Mark(events.startedAt(), "detect", "from the last healthy report until the primary was suspected"));
         events.steps().forEach(step -> begunBy(step, events).ifPresent(all::add));
+        events.events(SwitchoverPrepared.class)
+                .forEach(prepared -> drainBefore(prepared, events).ifPresent(all::add));
         all.sort(Comparator.comparing(Mark::at));
         var marks = new ArrayList<Mark>();
         for (var mark : all) {
@@ -75,6 +79,25 @@ final class IncidentPhases {
             }
         }
         return marks;
+    }
+
+    /** Its length is measured on the host, so it is kept within the incident. */
+    private static Optional<Mark> drainBefore(SwitchoverPrepared prepared, IncidentEvents events) {
+        return prepared.drain()
+                .map(length -> new Mark(
+                        Collections.max(List.of(prepared.at().minus(length), events.startedAt())),
+                        "drain",
+                        "until the transactions on %s had ended or were overdue".formatted(prepared.from())));
+    }
+
+    private static Mark checkpoint(SwitchoverStarted started, IncidentEvents events) {
+        var isDrainApart = events.events(SwitchoverPrepared.class).stream()
+                .anyMatch(prepared -> prepared.drain().isPresent());
+        return new Mark(
+                started.at(),
+                "checkpoint",
+                "with %s on %s, which still accepted writes"
+                        .formatted(isDrainApart ? "prewarming" : "prewarming and any drain", started.from()));
     }
 
     /** A wait that ends in a promotion was the fencing of the old primary. */
@@ -115,6 +138,9 @@ final class IncidentPhases {
                     when SiteIncident.stopsWrites(e) -> new Mark(at, "fence", "until the primary was a standby leader");
                     case FailoverStarted e when SiteIncident.isDemotion(e, events) -> null;
                     case FailoverStarted e
+                    when events.kind() == IncidentEvents.Kind.SWITCHOVER && Reconfirmation.isBegunBy(e) ->
+                        new Mark(at, "confirm", "until %s went on as primary in a new epoch".formatted(e.to()));
+                    case FailoverStarted e
                     when isAborted(e, events) ->
                         new Mark(at, PROMOTE, "attempt to promote %s, which was aborted".formatted(e.to()));
                     case FailoverStarted e ->
@@ -132,8 +158,7 @@ final class IncidentPhases {
                     case PromotionStarted e -> new Mark(at, PROMOTE, "until %s was primary".formatted(e.leader()));
                     case LeaderPromoted e ->
                         new Mark(at, "first-write", "until %s acknowledged a write".formatted(e.leader()));
-                    case SwitchoverStarted e ->
-                        new Mark(at, "checkpoint", "on %s, which still accepted writes".formatted(e.from()));
+                    case SwitchoverStarted e -> checkpoint(e, events);
                     case SwitchoverPrepared e ->
                         new Mark(at, "stop", "until %s had shipped its WAL and stopped".formatted(e.from()));
                     case SwitchoverLeaderStopped _ -> new Mark(at, PROMOTE, "until the new primary accepted writes");

@@ -1,5 +1,6 @@
 package io.matriarch.orchestrator.metrics;
 
+import io.matriarch.orchestrator.event.Reconfirmation;
 import io.matriarch.orchestrator.event.SiteTransition;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * Counters derived from a cluster's journal. Each server counts from the first event, so a restart does not reset them.
  *
  * @param sequence the last event that was counted
- * @param lastOutage the write outage of the last failover or switchover, as the sum of its phases
+ * @param lastOutage the write outage of the last failover or switchover, as the sum of its phases without writes
  */
 public record JournalCounters(
         long sequence,
@@ -26,10 +27,11 @@ public record JournalCounters(
         long failoverRefusals,
         long commandRefusals,
         Optional<Duration> lastOutage,
-        SiteTransition transition) {
+        SiteTransition transition,
+        Reconfirmation reconfirmation) {
 
     public static final JournalCounters NONE =
-            new JournalCounters(0, 0, 0, 0, 0, Optional.empty(), SiteTransition.NONE);
+            new JournalCounters(0, 0, 0, 0, 0, Optional.empty(), SiteTransition.NONE, Reconfirmation.NONE);
 
     private static final int BATCH = 1_000;
 
@@ -46,22 +48,30 @@ public record JournalCounters(
         return counters;
     }
 
-    private JournalCounters after(long number, ClusterEvent event) {
+    JournalCounters after(long number, ClusterEvent event) {
+        var isFailover = event instanceof FailoverCompleted completed
+                && !transition.includes(event)
+                && !reconfirmation.isEndedBy(completed);
         return new JournalCounters(
                 number,
-                failovers + (event instanceof FailoverCompleted && !transition.includes(event) ? 1 : 0),
+                failovers + (isFailover ? 1 : 0),
                 switchovers + (event instanceof SwitchoverCompleted ? 1 : 0),
                 failoverRefusals + (event instanceof FailoverRefused ? 1 : 0),
                 commandRefusals + (event instanceof CommandRefused ? 1 : 0),
-                event instanceof FailoverCompleted completed && !transition.includes(event)
+                event instanceof FailoverCompleted completed && isFailover
                         ? Optional.of(sum(completed.phases()))
                         : event instanceof SwitchoverCompleted completed
                                 ? Optional.of(sum(completed.phases()))
                                 : lastOutage,
-                transition.after(event));
+                transition.after(event),
+                reconfirmation.after(event));
     }
 
+    /** The primary accepts writes during the checkpoint and the drain. */
     private static Duration sum(List<PhaseDuration> phases) {
-        return phases.stream().map(PhaseDuration::duration).reduce(Duration.ZERO, Duration::plus);
+        return phases.stream()
+                .filter(one -> one.phase() != PhaseDuration.Phase.CHECKPOINT)
+                .map(PhaseDuration::duration)
+                .reduce(Duration.ZERO, Duration::plus);
     }
 }

@@ -4,6 +4,8 @@ import static io.matriarch.core.testing.Scene.aCluster;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.core.cluster.ModelCluster;
+import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskCompleted;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskFailed;
 import io.matriarch.protocol.event.TaskEvents.InstanceTaskStarted;
@@ -11,6 +13,7 @@ import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.member.TaskKind;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EventSentencesTest {
@@ -30,6 +33,19 @@ class EventSentencesTest {
                 .getLast();
 
         assertThat(EventSentences.sentence(failover)).contains("possible loss: 768 B known, up to 1.0 MB");
+    }
+
+    @Test
+    void anAbortedSwitchoverIsNotToldAsAFailover() {
+        var cluster = ModelCluster.managed(false)
+                .commanded(new ClusterCommand.Switchover(Optional.empty()))
+                .commanded(new ClusterCommand.Abort(Optional.empty(), false))
+                .runFor(Duration.ofSeconds(20));
+
+        assertThat(cluster.journal().stream().map(new EventNarrator()::sentence))
+                .noneMatch(sentence -> sentence.contains("failover"))
+                .anyMatch(sentence -> sentence.startsWith("pg-test-1 stays the leader, and takes epoch 3"))
+                .anyMatch(sentence -> sentence.startsWith("pg-test-1 goes on as the leader, epoch 3"));
     }
 
     @Test

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.matriarch.core.testing.Scene;
+import io.matriarch.orchestrator.event.EventSentences;
 import io.matriarch.orchestrator.testing.Failures;
 import io.matriarch.persistence.audit.EventLog;
 import io.matriarch.persistence.serialization.EventJson;
 import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.disk.DiskStep;
+import io.matriarch.protocol.drain.ClientsReport;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceJoined;
@@ -152,6 +154,44 @@ class IncidentLogTest {
                 .containsExactly(tuple("checkpoint", false), tuple("stop", true), tuple("promote", true));
         var sla = Failures.log(Failures.journal(scene)).sla(START, Instant.MAX, START.plusSeconds(100));
         assertThat(List.of(sla.plannedSeconds(), sla.unplannedSeconds())).containsExactly(0.3, 0.0);
+    }
+
+    @Test
+    void theWaitForATransactionIsNoCheckpoint() {
+        var scene = aCluster().commanded(new ClusterCommand.Switchover(Optional.of(Scene.instance(2))));
+        var operation = scene.state().change().orElseThrow().operation();
+        var overdue =
+                new ClientsReport.Progress(operation, ClientsReport.Phase.OVERDUE, Optional.of(Duration.ofSeconds(32)));
+        scene.after(Duration.ofSeconds(33))
+                .standbyAt(2, "0/3000000")
+                .workEnded(1, operation, Optional.empty())
+                .withClients(1, new ClientsReport(List.of("pid 7 (export)"), Optional.of(overdue)))
+                .react();
+        Failures.promoted(
+                scene.after(Duration.ofMillis(100)).stopped(1, "0/3000000").react());
+
+        assertThat(explained(scene).phases())
+                .extracting(Explanation.Phase::name, Explanation.Phase::seconds, Explanation.Phase::outage)
+                .startsWith(tuple("checkpoint", 1.0, false), tuple("drain", 32.0, false), tuple("stop", 0.1, true));
+        assertThat(scene.recorded().stream().map(EventSentences::sentence))
+                .anyMatch(sentence -> sentence.startsWith("pg-test-1 is being demoted, after a drain of 32"))
+                .anyMatch(sentence -> sentence.contains("checkpoint and drain 33"));
+    }
+
+    @Test
+    void anAbortedSwitchoverFencesAndPromotesNothing() {
+        var scene = aCluster()
+                .commanded(new ClusterCommand.Switchover(Optional.of(Scene.instance(2))))
+                .after(Duration.ofMillis(100))
+                .commanded(new ClusterCommand.Abort(Optional.empty(), false))
+                .after(Duration.ofMillis(100))
+                .primaryAt(1, "0/3000000")
+                .react()
+                .after(Duration.ofMillis(100));
+
+        assertThat(explained(scene).phases())
+                .extracting(Explanation.Phase::name)
+                .containsExactly("checkpoint", "wait", "confirm");
     }
 
     private static Rebuild discarding(Rebuild.Method method, boolean beyondDecision) {

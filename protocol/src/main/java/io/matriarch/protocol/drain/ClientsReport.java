@@ -3,6 +3,7 @@ package io.matriarch.protocol.drain;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -57,8 +58,20 @@ public record ClientsReport(
         }
     }
 
-    /** How far the order of that operation has come. */
-    public record Progress(OperationId operation, Phase phase) {}
+    /**
+     * How far the order of that operation has come.
+     *
+     * @param lasted how long its drain took; absent until that is over
+     */
+    public record Progress(
+            OperationId operation,
+            Phase phase,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Duration> lasted) {
+
+        public Progress(OperationId operation, Phase phase) {
+            this(operation, phase, Optional.empty());
+        }
+    }
 
     /** The phases of both kinds of order. */
     public enum Phase {

@@ -10,6 +10,7 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.value.Withers;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -93,8 +94,20 @@ public interface SwitchoverEvents {
 
     /**
      * The old primary has written a checkpoint while it still served, so that its shutdown is short. Its demotion begins.
+     *
+     * @param drain how long it then waited for its clients' transactions; absent if it has not drained them
      */
-    record SwitchoverPrepared(OperationId operation, InstanceId from, Instant at) implements ClusterEvent {}
+    record SwitchoverPrepared(
+            OperationId operation,
+            InstanceId from,
+            Instant at,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Duration> drain)
+            implements ClusterEvent {
+
+        public SwitchoverPrepared(OperationId operation, InstanceId from, Instant at) {
+            this(operation, from, at, Optional.empty());
+        }
+    }
 
     /** The new primary accepts writes. */
     record SwitchoverCompleted(

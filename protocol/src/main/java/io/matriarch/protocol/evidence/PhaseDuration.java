@@ -14,7 +14,7 @@ public record PhaseDuration(Phase phase, Duration duration) {
          * fenced.
          */
         FENCE,
-        /** In a switchover, from the order until the old primary, still serving, had written a checkpoint. */
+        /** In a switchover, from the order until the old primary, still serving, had written a checkpoint and drained its clients. */
         CHECKPOINT,
         /** In a switchover, from then until the old primary had stopped. */
         STOP,
