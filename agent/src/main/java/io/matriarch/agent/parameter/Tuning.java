@@ -2,6 +2,7 @@ package io.matriarch.agent.parameter;
 
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.postgres.TuningSpec.Kind;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,6 +38,19 @@ final class Tuning {
         // This also bounds the WAL that crash recovery replays.
         values.put("max_wal_size", megabytes(between(GIGABYTE, machine.disk() / 64, 8 * GIGABYTE)));
         values.put("max_slot_wal_keep_size", megabytes(between(4 * GIGABYTE, machine.disk() / 5, 1024 * GIGABYTE)));
+        return values;
+    }
+
+    /**
+     * What is logged beside {@code parameters}. A reload applies both. The message about a temporary file comes with its statement, whose text
+     * can hold secrets, so it is written only where slow statements are logged too.
+     */
+    static SortedMap<String, String> logging(Map<String, String> parameters) {
+        var values = new TreeMap<String, String>();
+        values.put("log_autovacuum_min_duration", "1s");
+        if (!parameters.getOrDefault("log_min_duration_statement", "-1").strip().startsWith("-")) {
+            values.put("log_temp_files", "100MB");
+        }
         return values;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.postgres.TuningSpec.Kind;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,14 @@ class TuningTest {
                 .containsEntry("work_mem", "131MB")
                 .containsEntry("max_parallel_workers_per_gather", "6");
         assertThat(queries).containsEntry("work_mem", "524MB").containsEntry("max_parallel_workers_per_gather", "16");
+    }
+
+    @Test
+    void temporaryFilesPutStatementsIntoTheLogOnlyWhereSlowOnesGoThere() {
+        assertThat(Tuning.logging(Map.of())).containsOnlyKeys("log_autovacuum_min_duration");
+        assertThat(Tuning.logging(Map.of("log_min_duration_statement", "-1")))
+                .containsOnlyKeys("log_autovacuum_min_duration");
+        assertThat(Tuning.logging(Map.of("log_min_duration_statement", "1s"))).containsEntry("log_temp_files", "100MB");
     }
 
     /** They have to start everywhere, and a standby with what its primary has. */

@@ -8,15 +8,35 @@ import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.protocol.spec.DatabaseSettings;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code -Dpostgres.bin} selects the version of PostgreSQL. */
 final class DefaultParametersSystemIT {
+
+    @Test
+    void theDefaultsLogTemporaryFilesWithoutBindParameters() throws IOException, SQLException {
+        try (var herd = LocalServers.of(1)) {
+            var server = herd.declare(1, Map.of("pg_defaults", "matriarch"));
+            herd.bootstrap(1);
+            try (var connection = server.superuser();
+                    var statement = connection.prepareStatement(
+                            "SELECT count(*) FROM (SELECT repeat(? || n, 200) FROM generate_series(1, 60000) n ORDER BY 1 OFFSET 0) sorted")) {
+                statement.setString(1, "sesame");
+                statement.execute();
+            }
+
+            assertThat(server.log()).contains("temporary file: ").doesNotContain("sesame");
+            assertThat(server.query("SHOW log_autovacuum_min_duration")).isEqualTo("1s");
+            assertThat(server.query("SHOW log_lock_waits")).isEqualTo("on");
+        }
+    }
 
     @ParameterizedTest
     @EnumSource(TuningSpec.Kind.class)
