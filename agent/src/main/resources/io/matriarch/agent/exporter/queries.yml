@@ -21,6 +21,42 @@ pg_wraparound:
     - xid_age: { usage: GAUGE, description: Age of the oldest unfrozen transaction ID }
     - multixact_age: { usage: GAUGE, description: Age of the oldest multixact ID }
 
+# Reading pg_locks briefly stops the lock manager, so it is read only while a session waits. A wait for a row has no database there,
+# and a login that waits is not yet in pg_stat_activity. Applications wait for advisory locks on purpose, as in an election.
+pg_lock_wait:
+  query: >
+    SELECT label(datname) AS datname, count(pid) AS sessions,
+    coalesce(max(seconds) FILTER (WHERE locktype <> 'advisory'), 0) AS longest_seconds,
+    coalesce(max(seconds) FILTER (WHERE locktype = 'advisory'), 0) AS longest_advisory_seconds
+    FROM pg_database LEFT JOIN (
+      SELECT coalesce(datid, database) AS oid, pid, locktype, greatest(date_part('epoch', now() - waitstart), 0) AS seconds
+      FROM pg_locks LEFT JOIN pg_stat_activity USING (pid)
+      WHERE NOT granted AND EXISTS (SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock')) waits USING (oid)
+    GROUP BY pg_database.datname
+  metrics:
+    - datname: { usage: LABEL }
+    - sessions: { usage: GAUGE, description: Sessions that wait for a lock }
+    - longest_seconds: { usage: GAUGE, description: Longest current wait for a lock that is not advisory }
+    - longest_advisory_seconds: { usage: GAUGE, description: Longest current wait for an advisory lock }
+
+# An open transaction's ID is also the xmin of every later snapshot, here and on the standbys, so each ID counts only for its first holder.
+# VACUUM ignores the snapshots of other VACUUMs. A slot's catalog_xmin keeps only rows of catalogs, and has a finding of its own.
+pg_vacuum_horizon:
+  query: >
+    SELECT holder, coalesce(max(age), 0) AS xid_age
+    FROM unnest('{session,prepared_transaction,standby,slot}'::text[]) holder LEFT JOIN (
+      SELECT DISTINCT ON (age(id)) age(id), holder FROM (
+        SELECT transaction, 1, 'prepared_transaction' FROM pg_prepared_xacts
+        UNION ALL SELECT backend_xid, 2, 'session' FROM pg_stat_activity
+        UNION ALL SELECT xmin, 3, CASE WHEN active AND slot_type = 'physical' THEN 'standby' ELSE 'slot' END FROM pg_replication_slots
+        UNION ALL SELECT backend_xmin, 4, CASE WHEN datid IS NULL THEN 'standby' ELSE 'session' END FROM pg_stat_activity
+          WHERE pid <> pg_backend_pid() AND coalesce(leader_pid, pid) NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
+      ) held (id, rank, holder) WHERE id IS NOT NULL ORDER BY age(id), rank) oldest USING (holder)
+    GROUP BY holder
+  metrics:
+    - holder: { usage: LABEL }
+    - xid_age: { usage: GAUGE, description: Transactions since the oldest one whose dead rows this kind of holder keeps from VACUUM }
+
 # The size costs a system call for each file, and the built-in collector reads it in every scrape.
 pg_database:
   cache_seconds: 300

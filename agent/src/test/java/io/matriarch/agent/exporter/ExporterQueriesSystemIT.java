@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.agent.postgres.UpgradingServers;
 import io.matriarch.agent.sidecar.SidecarFacts;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.sql.UnixSocketFactory;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.core.testing.Eventually;
@@ -21,14 +23,21 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,11 +80,11 @@ final class ExporterQueriesSystemIT {
     @ValueSource(ints = {14, 15, 16, 17, 18})
     void serveBoundedSeriesWithoutAnError(int major) throws Exception {
         var bin = UpgradingServers.bin(major);
-        var options = "--options=-F -h '' -k " + sockets();
+        var options = "--options=-F -h '' -c max_prepared_transactions=1 -k " + sockets();
         run("mkdir", "-p", sockets());
         run(bin + "/initdb", "--no-sync", "--data-checksums", "--encoding=UTF8", "data");
         Files.writeString(
-                directory.resolve("data/pg_hba.conf"), "local all postgres peer\nlocal all all scram-sha-256\n");
+                directory.resolve("data/pg_hba.conf"), "local all postgres trust\nlocal all all scram-sha-256\n");
         run(bin + "/pg_ctl", "start", "-D", "data", "-l", "log", options);
         try {
             sql("create role dbuser_monitor login in role pg_monitor password $$%s$$".formatted(PASSWORD));
@@ -96,6 +105,7 @@ final class ExporterQueriesSystemIT {
             start(PROGRAM, 19630, major);
             start(DEBIAN_13 + "/bin/" + PROGRAM, 19631, major);
             serveAllButStatements();
+            showWhatBlocksOthersAndVacuum();
             sql("create extension pg_stat_statements schema \"it's %s\" version '1.7'");
             serveAllButStatements();
             sql("grant usage on schema \"it's %s\" to pg_monitor");
@@ -153,6 +163,91 @@ final class ExporterQueriesSystemIT {
                             "pg_wraparound_xid_age")
                     .doesNotContain("pg_top_statement_load");
         }
+    }
+
+    private void showWhatBlocksOthersAndVacuum() throws Exception {
+        sql("create database shop");
+        try (var idle = connect("shop");
+                var other = connect("shop");
+                var waiters = Executors.newVirtualThreadPerTaskExecutor()) {
+            Sql.values(idle, "create table stock as select 1 n; create table queue ()");
+            Sql.values(idle, "begin; select pg_advisory_xact_lock(1)");
+            try {
+                block(waiters, "select pg_advisory_xact_lock(1)");
+                everyExporter(metrics -> {
+                    assertThat(value(metrics, "pg_lock_wait_longest_advisory_seconds", "shop"))
+                            .isPositive();
+                    assertThat(value(metrics, "pg_lock_wait_longest_seconds", "shop"))
+                            .isZero();
+                });
+                Sql.values(idle, "update stock set n = 2");
+                block(waiters, "update stock set n = 3 -- sesame");
+                everyExporter(metrics -> assertThat(value(metrics, "pg_lock_wait_longest_seconds", "shop"))
+                        .isGreaterThan(1));
+                Sql.values(idle, "lock queue");
+                block(waiters, "table queue");
+                everyExporter(metrics -> {
+                    assertThat(value(metrics, "pg_lock_wait_sessions", "shop")).isEqualTo(3);
+                    assertThat(value(metrics, "pg_lock_wait_sessions", "postgres"))
+                            .isZero();
+                    assertThat(metrics).doesNotContain("sesame");
+                });
+                isOldestHolder("session");
+
+                // The waiting sessions' snapshots have the same xmin.
+                Sql.values(idle, "prepare transaction 'forgotten'");
+                isOldestHolder("prepared_transaction");
+            } finally {
+                Sql.values(idle, "rollback");
+                for (var gid : Sql.values(idle, "select gid from pg_prepared_xacts")) {
+                    Sql.values(idle, "rollback prepared '%s'".formatted(gid));
+                }
+            }
+            everyExporter(metrics ->
+                    assertThat(value(metrics, "pg_lock_wait_sessions", "shop")).isZero());
+            Sql.values(other, "begin isolation level repeatable read; table stock");
+            isOldestHolder("session");
+        }
+    }
+
+    private void isOldestHolder(String holder) {
+        sql("select pg_current_xact_id()");
+        everyExporter(metrics -> {
+            assertThat(series(metrics, "pg_vacuum_horizon_xid_age")).hasSize(4);
+            var oldest = value(metrics, "pg_vacuum_horizon_xid_age", holder);
+            assertThat(List.of("session", "prepared_transaction", "standby", "slot"))
+                    .filteredOn(any -> value(metrics, "pg_vacuum_horizon_xid_age", any) >= oldest)
+                    .containsExactly(holder);
+        });
+    }
+
+    private void block(ExecutorService waiters, String statement) {
+        var _ = waiters.submit(() -> {
+            try (var connection = connect("shop")) {
+                return Sql.values(connection, statement);
+            }
+        });
+    }
+
+    private Connection connect(String database) throws SQLException {
+        var properties = new Properties();
+        properties.setProperty("user", "postgres");
+        properties.setProperty("sslmode", "disable");
+        properties.setProperty("socketFactory", UnixSocketFactory.class.getName());
+        properties.setProperty("socketFactoryArg", sockets() + "/.s.PGSQL.5432");
+        return DriverManager.getConnection("jdbc:postgresql://%s/%s".formatted(ADDRESS, database), properties);
+    }
+
+    private void everyExporter(Consumer<String> assertion) {
+        exporters.keySet().forEach(port -> Eventually.asserting(LIMIT, () -> assertion.accept(scrape(port))));
+    }
+
+    private static double value(String metrics, String name, String label) {
+        var lines = series(metrics, name).stream()
+                .filter(line -> line.contains('"' + label + '"'))
+                .toList();
+        assertThat(lines).as("%s of %s", name, label).hasSize(1);
+        return Double.parseDouble(lines.getFirst().replaceFirst(".* ", ""));
     }
 
     private void ranksWhatIsSlowNow(int port) {
