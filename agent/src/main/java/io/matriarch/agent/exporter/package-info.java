@@ -1,4 +1,4 @@
-/** Prometheus metrics of PostgreSQL and PgBouncer. Start with PostgresExporter and PoolerExporter. */
+/** Prometheus metrics of PostgreSQL and PgBouncer. Start with PostgresExporter, TableExporter and PoolerExporter. */
 @NullMarked
 package io.matriarch.agent.exporter;
 

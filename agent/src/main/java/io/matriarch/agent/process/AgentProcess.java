@@ -3,12 +3,14 @@ package io.matriarch.agent.process;
 import io.matriarch.agent.control.ControlServer;
 import io.matriarch.agent.control.OrchestratorCalls;
 import io.matriarch.agent.drain.DrainWorker;
+import io.matriarch.agent.exporter.TableExporter;
 import io.matriarch.agent.host.HostShutdown;
 import io.matriarch.agent.identity.IdentityGuard;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.IntegrityWork;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Home;
+import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.rest.RestPort;
 import io.matriarch.agent.rest.RestServer;
 import io.matriarch.agent.rest.Snapshot;
@@ -299,8 +301,12 @@ final class AgentProcess {
                 clock,
                 certificates::served,
                 new SyncKeyCache(lease::readPublished, ticker));
+        var tables = new TableExporter(home(), ticker, Thread::startVirtualThread);
         return RestServer.start(RestServer.addressOf(config), https, snapshot, lookups, ticker)
                 .accepting(new WriteApi(snapshot, lookups, calls, ticker, Pause.real()))
+                .exporting(seen -> tables.metrics(
+                        ServerSettings.of(seen.config()),
+                        seen.report().postgres().isWritable()))
                 .confirming(sideFeatures.sidecars()::takesClientsIn);
     }
 

@@ -64,6 +64,8 @@ public final class RestServer implements AutoCloseable {
 
     private volatile Function<Epoch, Optional<Boolean>> takesClients = _ -> Optional.empty();
 
+    private volatile Function<Snapshot, String> moreMetrics = _ -> "";
+
     private volatile Supplier<Optional<Snapshot>> snapshots = Optional::empty;
 
     private record Question(
@@ -209,6 +211,10 @@ public final class RestServer implements AutoCloseable {
                                         .isPresent()
                         ? Answer.text(Answer.NOT_FOUND, "")
                         : answer)
+                .map(answer -> question.path().equals("/metrics") && answer.status() == Answer.OK
+                        ? Answer.text(
+                                Answer.OK, answer.body() + seen.map(moreMetrics).orElse(""))
+                        : answer)
                 .orElse(NOT_READY);
     }
 
@@ -221,6 +227,12 @@ public final class RestServer implements AutoCloseable {
     /** Answers {@link ServiceMembers#POOLED_SUCCESSOR_CHECK} from now on, and returns this server. */
     public RestServer confirming(Function<Epoch, Optional<Boolean>> takesClientsIn) {
         takesClients = takesClientsIn;
+        return this;
+    }
+
+    /** Appends that text, which has to come at once, to {@code /metrics} from now on, and returns this server. */
+    public RestServer exporting(Function<Snapshot, String> metrics) {
+        moreMetrics = metrics;
         return this;
     }
 
