@@ -346,6 +346,38 @@ groups:
           summary: "A transaction in {{ $labels.datname }} on {{ $labels.ins }} has been open for {{ $value | humanizeDuration }}"
           runbook: "docs/runbook.md#longtransaction"
 
+      - alert: LongLockWait
+        expr: max by (cls, ins, ip, datname) (pg_lock_wait_longest_seconds) > 10
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A session in {{ $labels.datname }} on {{ $labels.ins }} has waited {{ $value | humanizeDuration }} for a lock"
+          description: "Run `matriarch activity {{ $labels.cls }}` for the session that blocks it."
+          runbook: "docs/runbook.md#longlockwait"
+
+      # The age falls whenever the oldest holder ends. The ratio is autovacuum's default scale factor.
+      - alert: VacuumHeldBack
+        expr: >
+          max by (cls, ins, ip, holder) (pg_vacuum_horizon_xid_age > 0 and resets(pg_vacuum_horizon_xid_age[5m]) == 0)
+          and on (cls, ins) matriarch_table_dead_rows / clamp_min(matriarch_table_live_rows, 200000) > 0.2
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "VACUUM on {{ $labels.ins }} cannot remove the dead rows of the last {{ $value | humanize }} transactions (holder: {{ $labels.holder }})"
+          description: "Run `matriarch activity {{ $labels.cls }}` for the holder, and add `--tables` for the tables."
+          runbook: "docs/runbook.md#vacuumheldback"
+
+      - alert: DeadRowsAccumulate
+        expr: >
+          max by (cls, ins, ip, datname, schemaname, relname) (matriarch_table_dead_rows
+          and matriarch_table_dead_rows / clamp_min(matriarch_table_live_rows, 200000) > 0.5)
+        for: 60m
+        labels: { severity: warning }
+        annotations:
+          summary: "Table {{ $labels.schemaname }}.{{ $labels.relname }} of {{ $labels.datname }} in {{ $labels.cls }} has {{ $value | humanize }} dead rows that VACUUM has not removed"
+          description: "Run `matriarch activity {{ $labels.cls }} --tables`."
+          runbook: "docs/runbook.md#deadrowsaccumulate"
+
       - alert: DataDamaged
         expr: pg_stat_database_checksum_failures > 0
         labels: { severity: critical }

@@ -26,7 +26,10 @@ final class Monitor implements AutoCloseable {
     private final SoftAssertions softly = new SoftAssertions();
     private final List<String> provoked = new ArrayList<>();
 
-    /** Alerts wait 2 s instead of minutes, and a transaction is long after 10 s instead of an hour. No other threshold differs. */
+    /**
+     * Alerts wait 2 s instead of minutes, a transaction is long after 10 s instead of an hour, and VACUUM's horizon has to stay for 15 s instead
+     * of 5 minutes. No other threshold differs.
+     */
     Monitor(Path directory, AdoptionLab lab) throws IOException {
         prometheus = TestPrometheus.start(
                 directory,
@@ -38,6 +41,7 @@ final class Monitor implements AutoCloseable {
                                 "honor_labels:",
                                 "authorization: { credentials: adoption-laboratory }\n    honor_labels:")
                         .replaceAll("for: \\d+m", "for: 2s")
+                        .replace("horizon_xid_age[5m]", "horizon_xid_age[15s]")
                         .replace(") > 3600", ") > 10"));
     }
 

@@ -10,6 +10,7 @@ import io.matriarch.simulator.lab.Namespaces;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ final class MonitoringSystemIT {
     void everyPanelHasDataAndEveryAlertFires() throws Exception {
         build();
         declareShop();
+        leaveATransactionOpen();
         monitor.everyPanelHasData(shop);
         monitor.finds("ALERTS", "alertname", "CaExpires");
         monitor.fires(Duration.ofMinutes(1), "", "CaExpires");
@@ -67,6 +69,7 @@ final class MonitoringSystemIT {
         loseASlot();
         holdBackTheStandbys();
         failOver();
+        leaveDeadRows(shop.primaries().getFirst());
         monitor.everyPanelHasData(shop);
         breakBackupsAndPages(shop.primaries().getFirst());
         loseTheCluster(shop.primaries().getFirst());
@@ -146,6 +149,46 @@ final class MonitoringSystemIT {
                 "pg_up and sum without (datname) (pg_db_active_time) and ignoring (instance) sum without (datname) (pgbouncer_stat_total_query_time)",
                 "ins",
                 MEMBERS);
+    }
+
+    /** The idle transaction blocks a session and holds VACUUM back. Each alert ends with its cause. */
+    private void leaveATransactionOpen() throws SQLException {
+        execute(shop, 1, "create database orders owner app");
+        var url = "postgresql://app:app-secret@%s:5432/orders".formatted(shop.address());
+        try (var idle = DriverManager.getConnection(
+                        "jdbc:postgresql://%s:5432/orders".formatted(shop.address()), "app", "app-secret");
+                var statement = idle.createStatement()) {
+            statement.execute(
+                    "create table stock as select 1 n; create table queue as select generate_series(1, 150000)");
+            statement.execute("begin; update stock set n = 2");
+            lab.start("blocked", lab.on(1, "psql", url, "-Xc", "update stock set n = 3"));
+            Programs.output(lab.on(1, "psql", url, "-Xc", "delete from queue", "-c", "vacuum queue"));
+            monitor.fires(shop, "LongLockWait", "VacuumHeldBack", "DeadRowsAccumulate");
+            monitor.finds("ALERTS{alertname='LongLockWait'}", "datname", "orders");
+            monitor.finds("ALERTS{alertname='VacuumHeldBack'}", "holder", "session");
+            monitor.finds("ALERTS{alertname='DeadRowsAccumulate', datname='orders'}", "relname", "queue");
+            monitor.finds("matriarch_table_last_vacuum_seconds{relname='queue'} > 0", "ins", "pg-shop-1");
+        }
+        monitor.finds("ALERTS{alertname=~'LongLockWait|VacuumHeldBack'}", "alertname");
+        try (var report = DriverManager.getConnection(
+                        "jdbc:postgresql://%s:5432/orders".formatted(lab.address(2)), "app", "app-secret");
+                var statement = report.createStatement()) {
+            statement.execute("begin isolation level repeatable read; table stock");
+            leaveDeadRows(1);
+            monitor.finds(
+                    "ALERTS{alertname='VacuumHeldBack', alertstate='firing', ins='pg-shop-1'}", "holder", "standby");
+        }
+        Programs.output(lab.on(1, "psql", url, "-Xc", "vacuum queue"));
+        monitor.finds("ALERTS{alertname='DeadRowsAccumulate'}", "relname");
+    }
+
+    /** Enough for a panel, and too few for an alert. */
+    private void leaveDeadRows(int primary) {
+        execute(
+                shop,
+                primary,
+                "create table litter_%1$d as select generate_series(1, 5000); delete from litter_%1$d"
+                        .formatted(primary));
     }
 
     private void overloadThePrimary() throws SQLException {

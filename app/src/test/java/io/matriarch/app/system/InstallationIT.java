@@ -100,6 +100,9 @@ final class InstallationIT {
         var named = new ArrayList<>(metricsIn(String.join(" ", rules) + " " + String.join(" ", queries)));
         // It has a series for each webhook, and the demo has none.
         assertThat(named.remove("matriarch_webhook_failing_seconds")).isTrue();
+        // Only tables with many dead rows have these.
+        assertThat(named.remove("matriarch_table_dead_rows")).isTrue();
+        assertThat(named.remove("matriarch_table_live_rows")).isTrue();
         // The metric of overdue operations has a series only while one runs.
         assertThat(demo.run("switchover", "pg-demo", "--at", "+90min").exit()).isZero();
         Eventually.asserting(LIMIT, () -> assertThat(served()).containsAll(named));
