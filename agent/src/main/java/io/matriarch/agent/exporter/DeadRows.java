@@ -45,16 +45,6 @@ final class DeadRows {
             "SELECT oid, datname, %s FROM pg_database WHERE datallowconn AND NOT datistemplate AND datconnlimit <> -2 ORDER BY oid"
                     .formatted(storedBytes("datname"));
 
-    /**
-     * A login must not wait for a locked catalog, because no timeout would end it. Nor may it take the last connection that a client could have,
-     * or one of those reserved for superusers.
-     */
-    private static final String MAY_ENTER = """
-            SELECT datname FROM pg_database WHERE oid = '%d' AND datname NOT IN (%s)
-            AND (datconnlimit = -1 OR pg_stat_get_db_numbackends(oid) + 1 < datconnlimit)
-            AND (SELECT sum(pg_stat_get_db_numbackends(oid)) + 1 FROM pg_database)
-              < current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int""";
-
     /** A failover or a crash resets the count of live rows, but not {@code reltuples}. Autovacuum cannot reach temporary tables. */
     private static final String TABLES = """
             WITH counted AS MATERIALIZED (
@@ -110,10 +100,7 @@ final class DeadRows {
             var next = new TreeMap<Long, Reading>();
             var unread = 0;
             for (var database : databases) {
-                var mayEnter = !server.values(
-                                TIMEOUT, MAY_ENTER.formatted(database.oid(), CatalogGuard.WITH_LOCKED_CATALOG))
-                        .isEmpty();
-                var fresh = mayEnter ? visit(database, settings) : Optional.<Reading>empty();
+                var fresh = mayEnter(server, database) ? visit(database, settings) : Optional.<Reading>empty();
                 unread += fresh.isEmpty() ? 1 : 0;
                 fresh.or(() -> Optional.ofNullable(readings.get(database.oid())))
                         .ifPresent(reading -> next.put(database.oid(), reading));
@@ -121,6 +108,19 @@ final class DeadRows {
             readings = next;
             return text(databases, unread);
         }
+    }
+
+    /**
+     * A login must not wait for a locked catalog, because no timeout would end it. Nor may it take the last connection that a client could have,
+     * or one of those reserved for superusers.
+     */
+    private static boolean mayEnter(Sql server, Database database) throws IOException {
+        var query = """
+                SELECT datname FROM pg_database WHERE oid = '%d' AND datname NOT IN (%s)
+                AND (datconnlimit = -1 OR pg_stat_get_db_numbackends(oid) + 1 < datconnlimit)
+                AND (SELECT sum(pg_stat_get_db_numbackends(oid)) + 1 FROM pg_database)
+                  < current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int""".formatted(database.oid(), CatalogGuard.WITH_LOCKED_CATALOG);
+        return !server.values(TIMEOUT, query).isEmpty();
     }
 
     private Optional<Reading> visit(Database database, ServerSettings settings) {
