@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Divides any part of a log into messages. Whether a line begins a message follows from that line and the one before
@@ -45,11 +44,11 @@ record LogFormat(Kind kind, ZoneId zone, LinePrefix prefix) {
      * @param start its offset
      * @param end the offset after it
      * @param estimated whether it has no credible timestamp, and got that of the next message
-     * @param raw empty if it is not worth showing
+     * @param raw empty if it is not worth showing; plain text lacks the timestamp that it began with
      */
     record Message(long start, long end, Instant time, boolean estimated, String raw) {}
 
-    private record Start(int index, Optional<Instant> time) {}
+    private record Start(int index, Optional<Stamp> stamp) {}
 
     /**
      * The messages that begin in these bytes.
@@ -66,9 +65,13 @@ record LogFormat(Kind kind, ZoneId zone, LinePrefix prefix) {
         var time = next;
         var following = "";
         for (var start : starts(oneCharPerByte(bytes), aligned).reversed()) {
-            var stamp = start.time().filter(written -> !written.isAfter(latest));
-            var raw = new String(bytes, start.index(), end - start.index(), StandardCharsets.UTF_8);
-            time = stamp.orElse(time);
+            var stamp = start.stamp().filter(written -> !written.time().isAfter(latest));
+            var from = start.index()
+                    + stamp.filter(written -> written.start() == 0 && kind != Kind.CSV && kind != Kind.JSON)
+                            .map(Stamp::end)
+                            .orElse(0);
+            var raw = new String(bytes, from, end - from, StandardCharsets.UTF_8);
+            time = stamp.map(Stamp::time).orElse(time);
             var shown = stamp.isEmpty() && isNoise(raw, following) ? "" : raw;
             messages.add(new Message(offset + start.index(), offset + end, time, stamp.isEmpty(), shown));
             end = start.index();
@@ -94,15 +97,11 @@ record LogFormat(Kind kind, ZoneId zone, LinePrefix prefix) {
             case CSV -> StructuredLog.ofCsv(raw);
             case JSON -> StructuredLog.ofJson(raw);
             case STDERR, STAMPED, LINES -> {
-                if (message.estimated()) {
-                    yield raw;
+                var lines = raw.stripLeading().split("\n", -1);
+                for (var i = 1; i < lines.length; i++) {
+                    lines[i] = withoutStamp(lines[i]);
                 }
-                yield raw.indexOf('\n') < 0
-                        ? withoutStamp(raw)
-                        : Pattern.compile("\n")
-                                .splitAsStream(raw)
-                                .map(this::withoutStamp)
-                                .collect(Collectors.joining("\n"));
+                yield lines.length == 1 ? lines[0] : String.join("\n", lines);
             }
         };
     }
@@ -121,7 +120,8 @@ record LogFormat(Kind kind, ZoneId zone, LinePrefix prefix) {
             var next = nextLine(text, at);
             if (at == 0 || !Character.isWhitespace(text.charAt(at))) {
                 var head = text.substring(at, Math.min(next, at + HEAD_BYTES));
-                var time = stamp(head).map(Stamp::time);
+                var stamp = stamp(head);
+                var time = stamp.map(Stamp::time);
                 var begins = switch (kind) {
                     case STDERR -> !LinePrefix.isSupplement(head) || (!starts.isEmpty() && areApart(current, time));
                     case CSV -> StructuredLog.endsCsv(text, at);
@@ -129,7 +129,7 @@ record LogFormat(Kind kind, ZoneId zone, LinePrefix prefix) {
                     case JSON, LINES -> true;
                 };
                 if (begins || at == 0) {
-                    starts.add(new Start(at, time));
+                    starts.add(new Start(at, stamp));
                     current = time;
                 }
             }

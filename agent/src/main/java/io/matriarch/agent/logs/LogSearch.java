@@ -16,7 +16,9 @@ import java.util.regex.Pattern;
 /** One run of a query: which messages it selects, its limits, and what it had to leave out. */
 final class LogSearch {
 
-    static final Duration TIME_LIMIT = Duration.ofSeconds(3);
+    /** A query may wait for one other, and for a login, within the orchestrator's timeout. */
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(5);
+
     static final int MOST_CHARS_OF_AN_ENTRY = 32 << 10;
 
     /** JSON needs up to six bytes for one, and an answer may have 8 MiB. */
@@ -24,6 +26,9 @@ final class LogSearch {
 
     /** How many characters an expression may look at in one entry. */
     private static final int MOST_STEPS = 5_000_000;
+
+    /** After so many entries that exceed that, the search does not wait for its time limit. */
+    private static final int MOST_TOO_SLOW = 10;
 
     private static final int MOST_GAPS = 20;
 
@@ -47,7 +52,7 @@ final class LogSearch {
     }
 
     boolean isLate() {
-        return ticker.nanos() - begun > TIME_LIMIT.toNanos();
+        return notSearched >= MOST_TOO_SLOW || ticker.nanos() - begun > TIME_LIMIT.toNanos();
     }
 
     void gap(String sentence) {

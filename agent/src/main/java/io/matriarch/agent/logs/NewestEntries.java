@@ -48,8 +48,8 @@ final class NewestEntries {
     LogExcerpt read(LogBookmark next) {
         while (!scans.isEmpty() && !isComplete(scans.element().newestUnread)) {
             if (search.isLate()) {
-                search.gap("the search ended after %d s; entries up to %s were not searched"
-                        .formatted(LogSearch.TIME_LIMIT.toSeconds(), scans.element().newestUnread));
+                search.gap("the search took too long and was stopped; to continue, search again until %s"
+                        .formatted(scans.element().newestUnread));
                 return search.excerpt(entries(), !dropped.equals(Instant.MIN), next);
             }
             advance(scans.remove());

@@ -255,6 +255,16 @@ class LogReaderTest {
     }
 
     @Test
+    void anExpressionThatIsAlwaysTooSlowEndsTheSearch() throws IOException {
+        logs.append(POSTGRES, line(1, "LOG:  " + "a".repeat(100)).repeat(1000));
+
+        assertThat(logs.read(grep("(.*.){20}!")).gaps())
+                .satisfiesExactly(
+                        gap -> assertThat(gap).startsWith("the search took too long"),
+                        gap -> assertThat(gap).contains("too slow for 10 of"));
+    }
+
+    @Test
     void readsOnlyWhatItNeedsOfALargeLog() throws IOException {
         writeLargeLog();
         var messages = new AtomicLong();
@@ -270,7 +280,7 @@ class LogReaderTest {
     void aSearchThatRunsOutOfTimeSaysFromWhereToContinue() throws IOException {
         writeLargeLog();
         var nanos = new AtomicLong();
-        logs.ticker = () -> nanos.addAndGet(100_000);
+        logs.ticker = () -> nanos.addAndGet(166_667);
 
         var excerpt = logs.read(grep(" \\d*0000$"));
 
@@ -278,7 +288,7 @@ class LogReaderTest {
         assertThat(excerpt.gaps())
                 .singleElement()
                 .asString()
-                .matches("the search ended after 3 s; entries up to 2026-01-02T07:2.*");
+                .matches("the search took too long .* search again until 2026-01-02T07:2.*");
     }
 
     private void writeLargeLog() throws IOException {
