@@ -230,6 +230,8 @@ public final class Haproxy {
         section(
                 "defaults",
                 "load-server-state-from-file global",
+                // Its other messages have no timestamp. Single connections are below this level.
+                "log stderr format iso daemon notice",
                 // A connection that one server refuses goes to the next, long before a check has failed.
                 "option redispatch 1",
                 "retries 3",
