@@ -41,6 +41,9 @@ public record ReplicationSlot(
     /** From PostgreSQL 19 on, a primary makes it for subscriptions with retain_dead_tuples. SQL can neither create nor drop it. */
     public static final String CONFLICT_DETECTION = "pg_conflict_detection";
 
+    /** Before it, that name is free for users. */
+    static final int FIRST_WITH_CONFLICT_DETECTION = 19;
+
     private static final String QUERY = """
             SELECT slot_name, coalesce(database, ''), coalesce(plugin, ''), active, restart_lsn, confirmed_flush_lsn,
                    catalog_xmin IS NOT NULL, xmin IS NOT NULL,
@@ -79,8 +82,10 @@ public record ReplicationSlot(
                 || (name.startsWith(prefix) && name.substring(prefix.length()).matches("\\d+"));
     }
 
-    public static boolean isOfAUser(String name, ClusterName cluster) {
-        return !isOfAMember(name, cluster) && !isOfATableCopy(name) && !name.equals(CONFLICT_DETECTION);
+    public static boolean isOfAUser(String name, ClusterName cluster, int majorVersion) {
+        return !isOfAMember(name, cluster)
+                && !isOfATableCopy(name)
+                && !(name.equals(CONFLICT_DETECTION) && majorVersion >= FIRST_WITH_CONFLICT_DETECTION);
     }
 
     public static boolean isOfATableCopy(String name) {

@@ -1,5 +1,6 @@
 package io.matriarch.agent.slot;
 
+import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -79,6 +80,9 @@ public final class SlotCopies implements AutoCloseable {
     /** By then, feedback has had time to arrive since the server's start. */
     private final Deadline feedbackDue;
 
+    /** Of the data directory, as of the current round. */
+    private int majorVersion;
+
     public SlotCopies(Home home, ServerSettings settings, Upstream upstream, SlotLedger ledger, Ticker ticker) {
         this.home = home;
         this.settings = settings;
@@ -97,6 +101,7 @@ public final class SlotCopies implements AutoCloseable {
      * @param copies false on a standby that is never promoted, which only drops what is left of them
      */
     public Optional<Round> round(boolean copies) throws IOException {
+        majorVersion = DataLayout.majorVersion(home.data()).orElse(0);
         // Without pg_slot_sync, only what PostgreSQL synchronizes is looked after.
         var managed = settings.cluster().value(NamedSetting.SLOT_SYNC).orElseThrow();
         if (!managed
@@ -154,7 +159,7 @@ public final class SlotCopies implements AutoCloseable {
     }
 
     private boolean isOfAUser(String name) {
-        return ReplicationSlot.isOfAUser(name, settings.instance().cluster())
+        return ReplicationSlot.isOfAUser(name, settings.instance().cluster(), majorVersion)
                 && !(fromOtherSite
                         && SitePair.of(settings.cluster())
                                 .filter(pair -> ReplicationSlot.isOfAMember(name, pair.peer()))

@@ -1,6 +1,7 @@
 package io.matriarch.agent.slot;
 
 import io.matriarch.agent.config.Configuration.StartAs;
+import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.PostgresServer.Upstream;
@@ -107,7 +108,9 @@ public final class UserSlots implements AutoCloseable {
             var own = ofPrimary(
                     report.userSlots().ready().stream()
                             .filter(name -> ReplicationSlot.isOfAUser(
-                                    name, settings.instance().cluster()))
+                                    name,
+                                    settings.instance().cluster(),
+                                    report.version().orElse(0) / 10_000))
                             .toList(),
                     warnings);
             // Without pg_slot_sync nothing waits for these slots, but one that a promotion has lost is still reported.
@@ -260,7 +263,8 @@ public final class UserSlots implements AutoCloseable {
     /** For a stopped server that will be a standby. Nothing advances that slot there, and its feedback would hold back the primary's VACUUM. */
     public void dropConflictDetection() throws IOException {
         var slot = home.data().resolve("pg_replslot").resolve(ReplicationSlot.CONFLICT_DETECTION);
-        if (Files.exists(slot)) {
+        if (Files.exists(slot)
+                && DataLayout.majorVersion(home.data()).orElse(0) >= ReplicationSlot.FIRST_WITH_CONFLICT_DETECTION) {
             // PostgreSQL deletes a directory with this suffix when it starts.
             var dropped = slot.resolveSibling(ReplicationSlot.CONFLICT_DETECTION + ".tmp");
             files.deleteTree(dropped);
